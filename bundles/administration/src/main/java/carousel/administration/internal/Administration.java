@@ -41,10 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class Administration implements ConfigurationListener {
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
 
-    /**
-     * The timeout for a node's reply to one step. It is well above the time after which a node interrupts a bundle's
-     * start.
-     */
+    /** How long to wait for a node's reply to one step of a change. Well above the timeout for starting a bundle. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
     private final BundleContext context;

@@ -86,7 +86,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     private @Nullable SendQueue sendQueue;
     private long sent;
 
-    /** @param group joins the group */
+    /** @param group joins the administration process group with the given listener */
     AuthenticatedPeers(Function<GroupListener, CpgSession> group, MessageCipher cipher, RandomGenerator random) {
         this.group = group;
         this.cipher = cipher;
@@ -109,7 +109,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         return List.copyOf(lastStamps.keySet());
     }
 
-    /** Returns this member, or null until it has authenticated itself in the group. */
+    /** Returns this node's group member, or null until it has authenticated itself in the group. */
     synchronized @Nullable GroupMember self() {
         return session != null && lastStamps.containsKey(session.self()) ? session.self() : null;
     }
@@ -134,7 +134,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         try (pending) {
             pending.result().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            // reported below for each receiver that has not replied
+            // receivers that have not replied are reported as failed below
         }
         SortedMap<GroupMember, Reply> replies = new TreeMap<>(pending.responses());
         Reply timedOut = Reply.failed("no reply within " + timeout.toSeconds() + " s");

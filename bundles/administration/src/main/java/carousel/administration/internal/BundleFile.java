@@ -17,7 +17,7 @@ import org.osgi.framework.Version;
 
 /** A bundle jar to deploy. */
 record BundleFile(String name, String version, ByteBuffer content) {
-    /** The size limit. Every node holds the jar in memory during the transfer. */
+    /** The maximum size of a jar. Every node holds the whole jar in memory during the transfer. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
 
     static BundleFile read(Path file) throws AdministrationException {

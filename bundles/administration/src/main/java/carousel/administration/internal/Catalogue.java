@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * are equal, whatever the order of merging.
  */
 final class Catalogue {
-    /** The size limit, so that the catalogue fits in one message. */
+    /** The maximum encoded size of the catalogue, which must fit in one message. */
     static final int MAX_BYTES = 256 * 1024;
 
     private final SortedMap<String, Entry> entries = new TreeMap<>();
@@ -39,7 +39,6 @@ final class Catalogue {
         return List.copyOf(entries.values());
     }
 
-    /** Returns a copy with the changes merged in. */
     Catalogue with(List<? extends Entry> changes) {
         Catalogue copy = new Catalogue();
         copy.merge(entries());
@@ -79,7 +78,7 @@ final class Catalogue {
         return present(Setting.class).toList();
     }
 
-    /** Returns the properties by PID for a node in these groups. Later groups override earlier ones. */
+    /** Returns the properties by PID for a node in these node groups. Later groups override earlier ones. */
     Map<String, Map<String, String>> configurations(List<String> groups) {
         Map<String, Map<String, String>> configurations = new TreeMap<>();
         for (String group : groups) {

@@ -70,7 +70,7 @@ public final class DeployCommands {
         BundleFile file =
                 BundleFile.read(workingDirectory.resolve(arguments.operands().get(0)));
         Outcome outcome = initiator.deploy(file, member -> report.line(member, "started"));
-        // Create a new report, because the ring may have changed meanwhile.
+        // Create a new report, because the ring membership may have changed during the deployment.
         Report.of(node, arguments.json())
                 .outcome(
                         file.name() + " " + file.version(),

@@ -44,7 +44,7 @@ sealed interface Entry {
             String pid,
             String key,
             @Nullable String value) implements Entry {
-        /** Ignores the case of the key, as Config Admin does. */
+        /** Returns a subject that ignores the case of the property key, as Config Admin does. */
         @Override
         public String subject() {
             return group + " " + pid + " " + key.toLowerCase(Locale.ROOT);

@@ -39,7 +39,7 @@ final class FrameworkBundles implements Bundles {
     /** Bundles that were active until a dependency was removed. They are restarted when it is back. */
     private final Set<Bundle> missingDependency = new HashSet<>();
 
-    /** Creates the manager. {@code signatures} returns why a file may not run, or an empty string if it may. */
+    /** @param signatures returns why a jar's signature is rejected, or an empty string if the jar may run */
     FrameworkBundles(
             BundleContext context,
             Store store,
@@ -172,7 +172,7 @@ final class FrameworkBundles implements Bundles {
                             ? TrialResolution.unresolvedReason(wiring, bundle)
                             : "it failed to start: " + reason(e));
         } finally {
-            Thread.interrupted(); // the node interrupts a start that hangs; clear the flag for what follows
+            Thread.interrupted(); // the node interrupts a bundle start that hangs; clear the interrupt flag
         }
     }
 

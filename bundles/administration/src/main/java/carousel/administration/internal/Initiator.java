@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 
 /** Runs an administrator's commands from this node across the cluster. Each call blocks until the outcome is known. */
 final class Initiator {
-    /** Added to a command's timeout to allow for the reply's transit. */
+    /** Added to a remote command's timeout, to give the reply time to arrive. */
     private static final int TRANSIT_SECONDS = 10;
 
     private final AuthenticatedPeers peers;

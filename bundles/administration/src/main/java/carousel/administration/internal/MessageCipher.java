@@ -18,11 +18,11 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts messages and binds them to their sender with AES-GCM. Any client of a node can join the group, read its
- * messages and send to it.
+ * Encrypts messages and binds them to their sender with AES-GCM. This is needed because any local client can join the
+ * administration process group, read its messages and send to it.
  */
 final class MessageCipher {
-    /** The key sizes that {@code carousel keygen} can write. */
+    /** The range of key sizes that {@code carousel keygen} can write. */
     private static final int MIN_KEY_BYTES = 128;
 
     private static final int MAX_KEY_BYTES = 4096;

@@ -52,7 +52,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
 
     // These fields are confined to the worker thread.
     private @Nullable Trial trial;
-    /** The change on trial once this node has applied it; otherwise empty. */
+    /** The uncommitted bundle change that this node has applied on trial. Empty if there is none. */
     private List<Deployed> applied = List.of();
 
     private Map<String, String> bundleProblems = Map.of();
@@ -116,7 +116,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         } else if (request instanceof Request.Cancel cancel) {
             commands.cancel(sender, cancel.number());
         } else if (request instanceof Request.Fetch fetch) {
-            // Not on the worker: two nodes that fetch from each other would deadlock.
+            // Do not use the worker thread: two nodes that fetch jars from each other would deadlock.
             reply.accept(attempt(() -> Reply.of(store.readChunk(fetch.digest(), fetch.offset()))));
         } else {
             submit(() -> handle(sender, request), reply);
@@ -154,7 +154,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
             throw new AdministrationException("node " + Integer.toUnsignedString(trial.initiator.nodeId())
                     + " is changing " + trial.change.name() + "; try again when it has finished");
         }
-        save(); // detect early if the disk cannot store the outcome
+        save(); // fail now if the disk cannot store the catalogue
         trial = new Trial(initiator, change, new ByteArrayOutputStream());
         LOG.info(
                 "Member {} {} {} {}",
@@ -235,7 +235,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
     }
 
     /**
-     * Runs the wanted bundles and reports only new errors. An existing error in another bundle must not cause a
+     * Runs the deployed bundles. Reports only new errors, because an old error in another bundle must not cause a
      * rollback.
      */
     private Reply runBundles() throws InterruptedException {
@@ -323,7 +323,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         }
     }
 
-    /** Leaves the group, which rolls back any change on trial. Deployed bundles keep running. */
+    /** Leaves the group, which rolls back any uncommitted bundle change. Deployed bundles keep running. */
     @Override
     public void close() {
         peers.close();

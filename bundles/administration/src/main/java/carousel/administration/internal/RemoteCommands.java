@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class RemoteCommands {
     static final int MAX_RUNNING = 8;
 
-    /** The limit for standard output, and separately for standard error. */
+    /** The most that one command may write to standard output. Standard error has the same limit. */
     static final int MAX_OUTPUT_BYTES = 256 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
@@ -69,7 +69,7 @@ final class RemoteCommands {
                                     end.status,
                                     ByteBuffer.wrap(output.bytes.toByteArray()),
                                     errors.bytes.toString(StandardCharsets.UTF_8) + end.message));
-                            session.close(); // interrupts the threads that Gogo runs the line on
+                            session.close(); // interrupts the Gogo shell threads that run the command
                             thread.interrupt();
                         }),
                 LOG,

@@ -22,7 +22,6 @@ record Reply(int status, ByteBuffer content, String problem) {
         return new Reply(1, ByteBuffer.allocate(0), problem);
     }
 
-    /** Returns success if there are no problems, otherwise a failure that lists them. */
     static Reply ofProblems(Collection<String> problems) {
         return problems.isEmpty() ? DONE : failed(String.join("; ", problems));
     }

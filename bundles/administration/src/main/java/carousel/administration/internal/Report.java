@@ -81,7 +81,7 @@ record Report(NodeNames names, boolean json) {
         line(subject + " is " + participle + ".");
     }
 
-    /** Throws if any node failed. The message is {@code sentence} followed by the names of those nodes. */
+    /** Throws if any node failed. The message is {@code prefix} followed by the names of those nodes. */
     void requireDone(String prefix, Map<GroupMember, Reply> replies) throws AdministrationException {
         List<String> failed = replies.entrySet().stream()
                 .filter(reply -> !reply.getValue().isDone())

@@ -8,7 +8,7 @@ import java.util.List;
 sealed interface Request {
     Wire write(Wire wire);
 
-    /** Opens the trial of a change, unless another is open. */
+    /** Starts a trial: a bundle change that is rolled back unless it is adopted. Fails if another trial is open. */
     record Begin(Deployed change) implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -16,7 +16,7 @@ sealed interface Request {
         }
     }
 
-    /** Carries the next chunk of the jar on trial. */
+    /** Carries the next chunk of the jar that is being deployed. */
     record Chunk(ByteBuffer bytes) implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -24,7 +24,7 @@ sealed interface Request {
         }
     }
 
-    /** Checks that the jar on trial is complete, is allowed to run, and resolves. */
+    /** Checks that the jar being deployed is complete, is allowed to run, and resolves. */
     record Check() implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -32,7 +32,7 @@ sealed interface Request {
         }
     }
 
-    /** Puts the change on trial into effect. */
+    /** Applies the pending bundle change on the receiving node, without committing it. */
     record Apply() implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -40,7 +40,7 @@ sealed interface Request {
         }
     }
 
-    /** Ends a trial. The node returns to the state in its catalogue, which rolls back a change that was not adopted. */
+    /** Ends a bundle change. The node rolls the change back unless an {@code Adopt} request has committed it. */
     record End(long revisionMillis) implements Request {
         @Override
         public Wire write(Wire wire) {

@@ -19,7 +19,6 @@ final class Rollout {
     private final List<GroupMember> nodes;
     private final SortedMap<GroupMember, Reply> replies = new TreeMap<>();
 
-    /** Prepares a rollout. {@code stepTimeout} is the timeout of each step. */
     Rollout(AuthenticatedPeers peers, List<GroupMember> nodes, Duration stepTimeout, Deployed change) {
         this.peers = peers;
         this.nodes = nodes;
@@ -67,7 +66,7 @@ final class Rollout {
         return true;
     }
 
-    /** Checks quorum again, because it can be lost through nodes that do not take part in the rollout. */
+    /** Checks quorum again, because the loss of a node that takes no part in the rollout can also end quorum. */
     private boolean isStillQuorate(BooleanSupplier isQuorate) {
         if (isQuorate.getAsBoolean()) {
             return true;

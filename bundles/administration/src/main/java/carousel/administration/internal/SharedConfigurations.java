@@ -27,15 +27,15 @@ import org.slf4j.LoggerFactory;
  * overwritten.
  */
 final class SharedConfigurations implements Configurations {
-    /** Marks a configuration as shared. */
+    /** The property that distinguishes a shared configuration from a local one. */
     static final String MARK = "carousel.shared";
 
-    /** The PID of a dummy configuration, which is deleted only to produce an event. */
+    /** The PID of a dummy configuration. Its deletion event shows that all earlier events have been delivered. */
     static final String BARRIER_PID = Settings.PID + ".barrier";
 
     private static final int BARRIER_SECONDS = 10;
 
-    /** The multi-location that makes a configuration available to any bundle. */
+    /** The Config Admin location that makes a configuration available to any bundle. */
     private static final String ANY_LOCATION = "?";
 
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");

@@ -55,7 +55,7 @@ final class Store {
 
     void save(List<Entry> entries) throws AdministrationException {
         try {
-            // gzip is used for its checksum.
+            // The file is compressed only because gzip adds a checksum.
             try (OutputStream file = Files.newOutputStream(partOf(catalogue));
                     OutputStream content = new GZIPOutputStream(file)) {
                 content.write(Wire.array(Entry.encode(entries)));

@@ -35,7 +35,7 @@ final class TrialResolution implements ResolverHook {
     static void check(BundleContext context, FrameworkWiring wiring, String name, Path jar)
             throws AdministrationException, BundleException {
         TrialResolution trial = new TrialResolution(name, jar);
-        // A snapshot build has the same version as the bundle that it replaces.
+        // Allow duplicate versions: a snapshot build has the same version as the bundle that it replaces.
         CollisionHook sameVersion = (operation, installer, collisions) ->
                 collisions.removeIf(other -> installer.equals(context.getBundle()));
         ResolverHookFactory apart = triggers -> trial;

@@ -58,7 +58,6 @@ final class Wire {
         return new GroupMember(source.getInt(), source.getInt());
     }
 
-    /** Reads elements until nothing remains. */
     static <T> List<T> list(ByteBuffer source, Function<ByteBuffer, T> element) {
         List<T> list = new ArrayList<>();
         while (source.hasRemaining()) {

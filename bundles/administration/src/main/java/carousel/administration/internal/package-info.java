@@ -1,6 +1,6 @@
 /**
- * Cluster-wide bundle deployment, commands and configuration. An {@code Initiator} sends requests to the {@code ConsolePeers},
- * the nodes that have the key. On each, a {@code Participant} executes them and keeps the node in the state that the
+ * Cluster-wide bundle deployment, commands and configuration. An {@code Initiator} sends requests to the nodes that
+ * have the administration key. On each, a {@code Participant} executes them and keeps the node in the state that the
  * {@code Catalogue} describes.
  */
 @NullMarked

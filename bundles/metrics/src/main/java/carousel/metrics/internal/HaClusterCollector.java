@@ -111,7 +111,6 @@ final class HaClusterCollector implements MultiCollector {
         return members.build();
     }
 
-    /** Returns the node names by node id. */
     private Map<String, String> names() {
         Map<String, String> ids = new HashMap<>();
         Map<String, String> names = new HashMap<>();
@@ -152,7 +151,7 @@ final class HaClusterCollector implements MultiCollector {
         return unreached.keySet();
     }
 
-    /** Adds the link metrics. The exporter calls a link a ring. */
+    /** Adds the link metrics. {@code ha_cluster_exporter} calls links "rings". */
     private void addRings(MetricSnapshots.Builder snapshots, int localId, String ringId) {
         String local = Integer.toUnsignedString(localId);
         Set<Integer> faulty = faultyLinks(local);

@@ -39,7 +39,7 @@ final class HostCheck extends Authenticator {
     // Guarded by this.
     private final LogLimiter warnings = LogLimiter.every(Duration.ofMinutes(1));
 
-    /** @param configuredNames {@code http.hosts} */
+    /** @param configuredNames the host names in the setting {@code http.hosts} */
     HostCheck(String listenAddress, List<String> configuredNames) {
         isStrict = !configuredNames.isEmpty();
         String machine = machineName();
@@ -83,8 +83,8 @@ final class HostCheck extends Authenticator {
         if (normalize(host).startsWith(shortMachineName + ".")) {
             return true; // Debian resolves the machine's qualified name to a loopback address.
         }
-        // Prometheus and other scrapers written in Go send exactly this. Browsers never do, and scripts cannot set the
-        // header.
+        // Prometheus and other Go scrapers send exactly "Accept-Encoding: gzip". Browsers never do, and scripts cannot
+        // set that header.
         return !isLoopback || "gzip".equals(headers.getFirst("Accept-Encoding"));
     }
 

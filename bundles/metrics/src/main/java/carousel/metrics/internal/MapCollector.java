@@ -12,7 +12,7 @@ import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads both maps on each scrape and caches nothing. Reports no metrics while no node is running. */
+/** Reads the stats and icmap maps on each scrape, without caching. Reports nothing while no node is running. */
 final class MapCollector implements MultiCollector {
     private final Cmap cmap;
 

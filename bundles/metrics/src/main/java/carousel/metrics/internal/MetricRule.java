@@ -33,11 +33,8 @@ record MetricRule(
         List<String> labels,
         Map<String, Double> stringValues) {
 
-    /** Kinds of metrics. */
     enum Kind {
-        /** Only increases, until it is cleared. */
         COUNTER,
-        /** Goes up and down. */
         GAUGE
     }
 

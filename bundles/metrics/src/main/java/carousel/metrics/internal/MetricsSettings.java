@@ -20,7 +20,7 @@ record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String>
     static final String PID = "carousel.metrics";
     static final int DEFAULT_PORT = 9666;
 
-    /** The default of version 0.2.0, which existing scrapers use. It is also the port of ClusterLabs' exporter. */
+    /** The default port of Carousel 0.2.0, which existing scrapers use. ClusterLabs' exporter uses it too. */
     static final int LEGACY_PORT = 9664;
 
     private static final int MAX_PORT = 65_535;
@@ -41,7 +41,7 @@ record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String>
                 isEnabled(values, "jmx.enabled", problems));
     }
 
-    /** An invalid value must not open a port that its author may have meant to close. */
+    /** Reads a flag that defaults to true. An invalid value counts as false, so that a typo cannot open a port. */
     private static boolean isEnabled(Map<String, String> values, String key, Consumer<String> problems) {
         return !values.containsKey(key) || SettingsFile.flag(values, key, false, problems);
     }

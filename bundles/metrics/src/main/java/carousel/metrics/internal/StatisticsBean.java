@@ -30,7 +30,7 @@ final class StatisticsBean implements DynamicMBean {
     private final Cmap cmap;
     private final String prefix;
 
-    /** The key of each attribute. Guarded by this. */
+    /** The cmap key of each MBean attribute. Guarded by this. */
     private final SortedMap<String, String> keys = new TreeMap<>();
 
     StatisticsBean(Cmap cmap, String prefix) {

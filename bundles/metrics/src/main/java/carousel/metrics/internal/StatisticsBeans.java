@@ -33,7 +33,7 @@ final class StatisticsBeans implements AutoCloseable {
     private final MBeanServer server;
     private final String node;
     private final CmapTrack track;
-    /** Adds the keys that already exist. It fails if no node is running yet; the track then reports the keys later. */
+    /** The initial read of existing keys. If no node is running yet, it fails and the keys arrive as events later. */
     private final CompletableFuture<Void> initialRead;
 
     /** Guarded by this. */

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores segments in a file, so that they survive however the process ends. A segment that does not fit on the disk is
+ * Stores flight recorder segments in a file, so that they survive a crash. A segment that does not fit on the disk is
  * kept in memory instead.
  *
  * <p>The file is written, not mapped. A thread that waits for a stalled disk in a page fault cannot reach a safepoint,

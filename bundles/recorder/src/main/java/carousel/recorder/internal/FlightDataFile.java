@@ -23,7 +23,7 @@ final class FlightDataFile {
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
     private static final int[] HEADER = {0, 0xCCBBCCBB, 0xBBCCBBCC, 2, 0};
 
-    /** Corosync's buffer of 8 MiB, and the page that libqb adds. */
+    /** The ring buffer's size in 32-bit words: Corosync's 8 MiB plus the page that libqb adds. */
     private static final int BUFFER_WORDS = (FlightRecording.CAPACITY_BYTES + 4096) / Integer.BYTES;
 
     private static final int BUFFER_VERSION = 1;

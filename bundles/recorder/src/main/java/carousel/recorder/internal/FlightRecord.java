@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * string followed by its arguments; here the format is always {@code %s}.
  */
 final class FlightRecord {
-    /** Readers have a buffer of 512 bytes, which must also hold the format and the terminator. */
+    /** The text limit of one record. Blackbox readers have 512 bytes for the text, the format and the terminator. */
     static final int MAX_TEXT_BYTES = 500;
 
     private static final int MAX_FUNCTION_BYTES = 60;
 
-    /** The longest chunk. */
+    /** The maximum size of an encoded record. */
     static final int MAX_BYTES = 640;
 
     private static final int MAGIC = 0xA1A1A1A1;
@@ -32,7 +32,7 @@ final class FlightRecord {
     private static final int MILLIS_PER_SECOND = 1000;
     private static final int NANOS_PER_MILLI = 1_000_000;
 
-    /** Corosync's tags; all other subsystems have 0. */
+    /** The numeric tag that Corosync records for each log subsystem. Other subsystems have the tag 0. */
     private static final Map<String, Integer> TAGS = Map.ofEntries(
             Map.entry("QUORUM", 1),
             Map.entry("SYNC", 2),

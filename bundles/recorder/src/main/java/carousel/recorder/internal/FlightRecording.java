@@ -72,7 +72,7 @@ final class FlightRecording implements LogSink, FlightRecords {
                 full.size() < maxSegments ? full.size() : full.removeFirst().number();
         FlightSegment.begin(current, ++sequence);
         storedBytes = current.position();
-        store.store(currentNumber, current, storedBytes); // The old header must not describe new records.
+        store.store(currentNumber, current, storedBytes); // Overwrite a reused segment's old header first.
     }
 
     @Override

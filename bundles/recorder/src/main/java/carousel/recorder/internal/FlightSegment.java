@@ -63,7 +63,6 @@ final class FlightSegment {
         return segment.getLong(LAST_TIME_OFFSET);
     }
 
-    /** Returns the segment's records. */
     static ByteBuffer records(ByteBuffer segment) {
         return segment.slice(HEADER_BYTES, segment.getInt(USED_OFFSET) - HEADER_BYTES);
     }

@@ -50,8 +50,7 @@ public final class LogBridge implements LogListener {
         } else if (level == Level.ERROR || LOGGER.isDebugEnabled()) {
             LOGGER.atLevel(level).setCause(cause).log(text);
         } else {
-            // For a third-party warning, such as an unresolved bundle, the message is enough and the stack trace is
-            // omitted.
+            // Omit the stack trace of third-party warnings, such as an unresolved bundle.
             LOGGER.atLevel(level).log(text + ": " + cause.getMessage());
         }
     }

@@ -25,14 +25,14 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the logging settings to the process's log. Until then, or without this bundle, it goes to stderr. */
+/** Applies the logging settings to the process's log. Until this component does so, the log goes to stderr. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 public final class LogTargetsComponent implements LogTargets {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String SYSLOG = "/dev/log";
     private static final long CLOSE_TIMEOUT_SECONDS = 1;
 
-    /** Needed for syslog, which starts working as soon as this service is bound. */
+    /** Provides the socket for syslog. Logging to syslog starts as soon as this service is bound. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
@@ -101,7 +101,7 @@ public final class LogTargetsComponent implements LogTargets {
         }
     }
 
-    /** Takes no lock: the event loop calls this, and {@link #apply} holds the lock while it opens files. */
+    /** Reopens the log files. Takes no lock: the event loop calls this, and {@link #apply} may block while locked. */
     @Override
     public CompletableFuture<Void> reopen() {
         return log.runAfterQueuedLines(() -> {

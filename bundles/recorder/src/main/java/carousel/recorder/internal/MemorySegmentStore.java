@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Stores segments outside the heap. They are lost when the process exits. */
+/** Stores flight recorder segments outside the heap. They are lost when the process exits. */
 final class MemorySegmentStore implements SegmentStore {
     private final Map<Integer, ByteBuffer> segments = new HashMap<>();
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastEpochMillis the time of its last record
  */
 record RecoveredFlightData(long processId, long lastEpochMillis, List<ByteBuffer> parts) implements FlightRecords {
-    /** Reads such a file, skipping invalid segments. Returns null if it has no valid segment. */
+    /** Reads a crashed process's recording file, skipping invalid segments. Returns null if none is valid. */
     static @Nullable RecoveredFlightData read(Path file, int segmentBytes) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
         List<ByteBuffer> segments = new ArrayList<>();

@@ -94,7 +94,7 @@ final class SyslogSink implements LogSink, AutoCloseable {
 
     /**
      * Maps a priority to a syslog severity. DEBUG and TRACE are raised by one level, because typical syslog filters
-     * discard debug messages (logging 2).
+     * discard debug messages (logging reference 2).
      */
     private static int severity(LogPriority priority) {
         return switch (priority) {

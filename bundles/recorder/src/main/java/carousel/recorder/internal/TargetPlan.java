@@ -98,9 +98,7 @@ final class TargetPlan implements AutoCloseable {
         return routes;
     }
 
-    /**
-     * Returns the lowest priority that a target logs. {@code debug} overrides the target's own priority (logging 2).
-     */
+    /** Returns the lowest priority that a target logs. {@code debug} overrides its setting (logging reference 2). */
     private static LogPriority lowest(carousel.api.config.LogPriority own, LogSettings.Debug debug) {
         return switch (debug) {
             case ON -> LogPriority.DEBUG;
@@ -142,7 +140,7 @@ final class TargetPlan implements AutoCloseable {
         return files.values();
     }
 
-    /** Closes all targets. Lines that cannot be written because the disk is full are lost, like earlier ones. */
+    /** Closes all log targets. Buffered lines are lost if the disk is full. */
     @Override
     public void close() {
         for (FileSink file : files.values()) {

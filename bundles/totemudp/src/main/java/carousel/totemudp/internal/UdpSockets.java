@@ -210,8 +210,7 @@ final class UdpSockets implements Sockets {
             isClosed = true; // the event loop has stopped
         } catch (IOException e) {
             LOG.debug(
-                    "transport: An earlier datagram was not delivered: {}",
-                    e.getMessage()); // caused by an ICMP error
+                    "transport: An earlier datagram was not delivered: {}", e.getMessage()); // caused by an ICMP error
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             isClosed = true;

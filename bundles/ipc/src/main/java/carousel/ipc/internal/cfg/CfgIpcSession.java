@@ -114,7 +114,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
         return replies.now(Messages.error(CfgResponses.SHUTDOWN, CorosyncStatus.INVALID_PARAM));
     }
 
-    /** If the vote timed out, sends an event to the requesting client. The client that was late gets no event. */
+    /** Notifies the requesting client if the shutdown vote timed out. Clients that failed to vote get no event. */
     private void shutdownCompleted(ShutdownMode mode, @Nullable Throwable failure) {
         shutdown = null;
         if (track != null && isTimeout(failure)) {
@@ -182,7 +182,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
         return replies.now(Messages.ok(CfgResponses.VOTE_RECORDED));
     }
 
-    /** Cancels the client's own shutdown request. Its veto still counts for the current vote, as in Corosync. */
+    /** Cancels the client's pending shutdown request. A veto that the client cast still counts, as in Corosync. */
     @Override
     public void closed() {
         CompletableFuture<Void> requested = shutdown;

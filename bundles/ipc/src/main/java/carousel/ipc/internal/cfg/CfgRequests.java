@@ -67,7 +67,6 @@ final class CfgRequests {
                 : Messages.text(request, REASON, length).replace('\uFFFD', '?');
     }
 
-    /** Returns the flags of a shutdown request. */
     static int flags(ByteBuffer request) {
         return request.getInt(FIRST);
     }

@@ -68,7 +68,7 @@ final class CfgResponses {
     private static final int AF_INET6 = 10;
     private static final int ADDRESS_BYTES = 16;
 
-    /** The size of responses with one field, and of the error responses to requests that would return more. */
+    /** The size of a response with one field. Errors use it too, in place of a longer response. */
     private static final int SHORT_BYTES = 32;
 
     private CfgResponses() {}
@@ -114,7 +114,7 @@ final class CfgResponses {
         return Messages.message(SHUTDOWN_VOTE, SHORT_BYTES, error).putInt(24, mode.number());
     }
 
-    /** Lists a node's addresses. The first determines the family, because all addresses of a node share it. */
+    /** Builds the response with a node's addresses. All have the same address family, so the first decides it. */
     static ByteBuffer addresses(List<InetAddress> addresses) {
         ByteBuffer response = Messages.message(ADDRESSES, SHORT_BYTES + addresses.size() * ADDRESS_BYTES);
         boolean isIpv6 = !addresses.isEmpty() && addresses.get(0) instanceof Inet6Address;
@@ -138,7 +138,10 @@ final class CfgResponses {
         return Messages.message(LOCAL_NODE, SHORT_BYTES).putInt(24, nodeId);
     }
 
-    /** The wire version is kronosnet's highest and current one. Released daemons report 0, as all do for the lowest. */
+    /**
+     * Builds a node status response. {@code wireVersion} is reported as the highest and the current knet protocol
+     * version. Released Corosync versions report 0 for both, and all report 0 as the lowest version.
+     */
     static ByteBuffer nodeStatus(NodeState node, byte wireVersion) {
         boolean isKnet = node.usesKnet();
         ByteBuffer response = Messages.message(NODE_STATUS, NODE_STATUS_BYTES)
@@ -154,7 +157,7 @@ final class CfgResponses {
                         .put(at + 1, bit(link.connected()))
                         .put(at + 2, bit(link.dynamicConnected()))
                         .putInt(at + 4, link.mtuBytes());
-                // Without knet, a daemon puts the node's address in the first field and leaves the second empty.
+                // Without knet, Corosync puts the remote address in the source field and leaves the destination empty.
                 Messages.putText(
                         response, at + 8, ADDRESS_TEXT_BYTES, isKnet ? link.localAddress() : link.remoteAddress());
                 Messages.putText(

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client's cmap connection. It uses one map at a time and has its own iterations and tracks. */
+/** One client's cmap connection. It uses one map at a time and has its own iterators and key subscriptions. */
 final class CmapIpcSession implements IpcSession {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
 

@@ -73,7 +73,7 @@ final class CmapRequests {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns the value length of a set request, or the client's buffer size of a get request. Unsigned. */
+    /** Returns the unsigned length field: the value's size in a set request, the client's buffer size in a get. */
     static long valueLength(ByteBuffer request) {
         return request.getLong(VALUE_LENGTH);
     }
@@ -105,7 +105,7 @@ final class CmapRequests {
         return request.getInt(TRACK_TYPE);
     }
 
-    /** Returns the client's handle for its track. */
+    /** Returns the handle by which the client identifies its subscription. */
     static long trackHandle(ByteBuffer request) {
         return request.getLong(TRACK_HANDLE);
     }

@@ -73,7 +73,6 @@ final class CmapResponses {
         return Messages.message(GET, GET_BYTES, status.number());
     }
 
-    /** Builds a response that carries a handle. */
     static ByteBuffer handle(int id, long handle) {
         return Messages.message(id, HANDLE_BYTES).putLong(24, handle);
     }

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's cpg connection, which joins at most one group. Its listener runs directly on the loop, so messages go
- * from the ring into the client's shared memory without an intermediate queue.
+ * One client's cpg connection, which joins at most one group. Its listener runs on the event loop, so delivered
+ * messages go into the client's shared memory without an intermediate queue.
  */
 final class CpgIpcSession implements IpcSession {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
@@ -53,7 +53,7 @@ final class CpgIpcSession implements IpcSession {
     private State state = State.UNJOINED;
     private @Nullable Membership membership;
     private @Nullable LongMessage longMessage;
-    /** Whether the group changed while a fragmented message was arriving, or the message lost its reservation. */
+    /** Whether the fragmented message being received must fail: the group changed, or its memory was revoked. */
     private boolean longMessageInterrupted;
 
     CpgIpcSession(
@@ -201,8 +201,8 @@ final class CpgIpcSession implements IpcSession {
         }
         int type = CpgRequests.partType(request);
         if (type == CpgRequests.FIRST && client.isCongested()) {
-            // Holding the request could deadlock: the client blocks on the response and may be the slow reader itself.
-            // Only the first fragment is rejected, because libcpg would restart the message after a later one.
+            // Delaying the response could deadlock, because the waiting client may itself be the slow reader. Only a
+            // first fragment is rejected: rejecting a later one makes libcpg restart the message.
             return respond(CpgResponses.error(CpgResponses.PART, CorosyncStatus.TRY_AGAIN));
         }
         ByteBuffer bytes = CpgRequests.part(request);
@@ -325,7 +325,7 @@ final class CpgIpcSession implements IpcSession {
         }
     }
 
-    /** Events that the client has yet to read no longer delay the senders of its former group. */
+    /** Resets the membership. The client's unread events then no longer delay the senders in its former group. */
     private void leftGroup() {
         membership = null;
         state = State.UNJOINED;
@@ -333,7 +333,6 @@ final class CpgIpcSession implements IpcSession {
         client.setFlowGroup(new Object());
     }
 
-    /** The connection's membership in its group. */
     private final class Membership implements GroupListener {
         private final GroupName group;
         private final int processId;

@@ -59,7 +59,7 @@ final class CpgRequests {
     /** Offset of the data in a part request. */
     static final int PART_BYTES = 56;
 
-    /** Types of parts. */
+    /** The position of a fragment in a long message: first, continued or last. */
     static final int FIRST = 1;
 
     static final int CONTINUED = 2;
@@ -95,7 +95,6 @@ final class CpgRequests {
         return request.getLong(ZERO_COPY_SIZE);
     }
 
-    /** Returns the path of the zero-copy buffer's file. */
     static String zeroCopyPath(ByteBuffer request) {
         return Messages.text(request, ZERO_COPY_PATH, ZERO_COPY_PATH_BYTES);
     }
@@ -137,7 +136,7 @@ final class CpgRequests {
         return data(request, MULTICAST_BYTES, request.getInt(MULTICAST_LENGTH));
     }
 
-    /** Returns the total length of the message that this part belongs to. */
+    /** Returns the total length of the message that this fragment belongs to. */
     static int totalLength(ByteBuffer request) {
         return request.getInt(TOTAL_LENGTH);
     }

@@ -192,7 +192,6 @@ final class CpgResponses {
         message.putInt(at, member.nodeId()).putInt(at + 8, member.processId()).putInt(at + 16, reason);
     }
 
-    /** Returns the maximum size of one fragment of a long message. */
     static int maxPartBytes() {
         return Cpg.MAX_ATOMIC_MESSAGE_BYTES;
     }

@@ -29,7 +29,6 @@ final class Iteration {
         });
     }
 
-    /** Returns the next response, or null at the end. */
     @Nullable
     ByteBuffer next() {
         return responses.poll();

@@ -13,7 +13,7 @@ final class LongMessageBudget {
     /** A client that sends no fragment for this long loses its reservation when another client needs it. */
     static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The share of one message. */
+    /** The heap memory that is reserved for one fragmented message. */
     final class Reservation {
         private final int sizeBytes;
         private final Runnable revoked;
@@ -26,7 +26,7 @@ final class LongMessageBudget {
             activeNanos = nowNanos;
         }
 
-        /** Records a fragment. After the last one the message waits for the ring and cannot be revoked. */
+        /** Records a fragment's arrival. After the last fragment, the reservation can no longer be revoked. */
         void fragmentReceived(long nowNanos, boolean last) {
             synchronized (LongMessageBudget.this) {
                 activeNanos = nowNanos;
@@ -34,7 +34,7 @@ final class LongMessageBudget {
             }
         }
 
-        /** Returns the share. Has no effect the second time. */
+        /** Releases the reserved memory. Further calls have no effect. */
         void release() {
             synchronized (LongMessageBudget.this) {
                 if (reservations.remove(this)) {

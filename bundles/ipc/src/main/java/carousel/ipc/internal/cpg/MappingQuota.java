@@ -24,8 +24,8 @@ final class MappingQuota {
     }
 
     /**
-     * Allows a quarter of the kernel's limit. The file must be read in one call, because the kernel reports end of file
-     * to any read that starts after the first byte.
+     * Creates a quota of a quarter of {@code vm.max_map_count}. That file must be read in one call, because the kernel
+     * reports end of file to any read that starts after the first byte.
      */
     static MappingQuota ofSystem() {
         try (BufferedReader limit = Files.newBufferedReader(LIMIT)) {

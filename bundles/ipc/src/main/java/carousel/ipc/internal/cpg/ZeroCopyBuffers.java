@@ -36,7 +36,7 @@ final class ZeroCopyBuffers {
     private static final int REQUEST_SIZE = REQUEST + 8;
     private static final int MIN_BYTES = REQUEST + CpgRequests.MULTICAST_BYTES;
 
-    /** Only this much of a buffer is mapped, because libcpg sends no longer message from it. */
+    /** Only this much of a buffer is mapped, because libcpg's zero-copy messages never exceed this size. */
     private static final int MAX_MAPPED_BYTES = MIN_BYTES + (1 << 20);
 
     private final SharedMemory memory;

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionException;
  * error at 16 and the fields from 24.
  */
 public final class Messages {
-    /** Bytes of the header. */
+    /** The size of the response header in bytes. */
     public static final int HEADER_BYTES = 24;
 
     /** The error code for success. */

@@ -20,7 +20,7 @@ public final class TextBytes {
 
     private TextBytes() {}
 
-    /** Decodes the first bytes of an array. */
+    /** Decodes the first {@code length} bytes of an array. */
     public static String read(byte[] bytes, int length) {
         CharsetDecoder decoder = StandardCharsets.UTF_8
                 .newDecoder()
@@ -39,7 +39,7 @@ public final class TextBytes {
         return text.flip().toString();
     }
 
-    /** Encodes a string. Any other lone surrogate becomes a question mark. */
+    /** Encodes a string. Lone surrogates that do not stand for an escaped byte become question marks. */
     public static byte[] of(String text) {
         CharsetEncoder encoder = StandardCharsets.UTF_8
                 .newEncoder()

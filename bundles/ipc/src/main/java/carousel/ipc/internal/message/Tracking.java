@@ -25,7 +25,6 @@ public final class Tracking {
     private final IpcClient client;
     private final int responseId;
 
-    /** The active subscription, or null. */
     private @Nullable Subscriber subscription;
 
     /**
@@ -39,9 +38,9 @@ public final class Tracking {
     }
 
     /**
-     * Handles a track request.
+     * Handles a client's request to track quorum events.
      *
-     * @param subscribe subscribes the follower; events must reach it in later event loop iterations, not during the call
+     * @param subscribe registers the subscriber; events must reach it in later event loop iterations, not in the call
      */
     public Progress begin(int flags, Function<Subscriber, QuorumTrack> subscribe) {
         boolean current = (flags & (CURRENT | CHANGES)) != 0;

@@ -12,7 +12,7 @@ import carousel.ipc.internal.message.Replies;
 import carousel.ipc.internal.message.Tracking;
 import java.nio.ByteBuffer;
 
-/** One client's quorum connection. It uses model 0 until the client selects another. */
+/** One client's quorum connection. It uses libquorum's API model 0 until the client selects another model. */
 final class QuorumIpcSession implements IpcSession {
     private static final int MODEL_0 = 0;
     private static final int MODEL_1 = 1;

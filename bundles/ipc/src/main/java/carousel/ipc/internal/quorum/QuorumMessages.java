@@ -56,7 +56,6 @@ final class QuorumMessages {
         return request.getInt(NUMBER);
     }
 
-    /** Builds a response that carries one number. */
     static ByteBuffer response(int id, int error, int number) {
         return Messages.message(id, SHORT_BYTES, error).putInt(24, number);
     }

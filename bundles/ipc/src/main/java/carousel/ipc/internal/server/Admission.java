@@ -21,11 +21,9 @@ import org.slf4j.LoggerFactory;
 final class Admission {
     /** Whether a client may connect. */
     enum Decision {
-        /** The client is accepted. */
         WELCOME,
         /** The node has not yet been in a synchronised ring. The client may retry. */
         NOT_READY,
-        /** The client has no permission. */
         DENIED
     }
 
@@ -36,7 +34,7 @@ final class Admission {
     private final Supplier<CompletableFuture<AccessRules>> rules;
     private final Executor loop;
 
-    /** May be set by any thread. */
+    /** The cmap service, or null while it is unavailable. Any thread may set it. */
     private volatile @Nullable Cmap map;
 
     private boolean ready;
@@ -59,7 +57,6 @@ final class Admission {
         map = newMap;
     }
 
-    /** Forgets a cmap service that has gone away. Thread-safe. */
     void forgetMap(Cmap gone) {
         if (gone.equals(map)) {
             map = null;
@@ -89,10 +86,7 @@ final class Admission {
         Futures.logFailureAtDebug(decided, LOG, "Admitting a client");
     }
 
-    /**
-     * Returns whether the node has ever been in a synchronised ring. Clients are accepted during later
-     * synchronisations.
-     */
+    /** Returns whether the node has completed its first ring synchronisation. Later ones do not keep clients out. */
     private CompletableFuture<Boolean> synchronisedOnce() {
         return ready ? CompletableFuture.completedFuture(true) : synchronised.get();
     }

@@ -13,7 +13,10 @@ record BacklogLimits(long clientBytes, long totalBytes) {
     static final String CLIENT_PROPERTY = "carousel.ipc.client-backlog-mib";
     static final String TOTAL_PROPERTY = "carousel.ipc.total-backlog-mib";
 
-    /** Proxmox's pmxcfs sends up to 128 MiB before it reads. Senders are slowed from 3/4 of the client limit on. */
+    /**
+     * The defaults allow for Proxmox's pmxcfs, which sends up to 128 MiB before it reads. Senders are slowed once a
+     * backlog reaches 3/4 of the client limit.
+     */
     static final BacklogLimits DEFAULTS = new BacklogLimits(256L << 20, 512L << 20);
 
     private static final int MIN_MIB = 16;

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Briefly polls the shared memory of a client that sends its requests back to back. The node then sees the next request
  * without being woken by the kernel; the two wake-ups are most of the cost of a call. Polling continues only while the
- * client keeps up the pace, and the loop's other tasks run between polls. Use it on the event loop only.
+ * client keeps up the pace, and the event loop's other tasks run between polls. Use it on the event loop only.
  */
 final class BusyClientPolling {
     /** A client is polled if its request follows the previous response within this time, including the wake-ups. */
@@ -36,7 +36,6 @@ final class BusyClientPolling {
         clientCanRun = processors > 1;
     }
 
-    /** Records that a request has arrived. */
     void requestReceived() {
         isBusy = loop.nanoTime() - respondedNanos < BUSY_THRESHOLD_NANOS;
     }

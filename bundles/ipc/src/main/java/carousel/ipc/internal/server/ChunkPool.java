@@ -8,7 +8,7 @@ import java.util.Iterator;
 /**
  * Provides the memory for queued events. It is mapped outside the Java heap and does not count against the JVM's limit
  * on direct memory. A few released chunks are kept, because a client that is always slightly behind would otherwise
- * cause two system calls per chunk. All other chunks return to the operating system immediately. On the loop only.
+ * cause two system calls per chunk. All others are unmapped immediately. Use it on the event loop only.
  */
 final class ChunkPool implements AutoCloseable {
     /** Maps private memory. */
@@ -19,7 +19,7 @@ final class ChunkPool implements AutoCloseable {
     private final Allocator allocator;
     private final long maxSpareBytes;
 
-    /** The most recently released chunk is first: it is probably still in the CPU cache. */
+    /** Released chunks for reuse. The most recent is first, because it is probably still in the CPU cache. */
     private final ArrayDeque<Region> spares = new ArrayDeque<>();
 
     private long spareBytes;
@@ -47,7 +47,7 @@ final class ChunkPool implements AutoCloseable {
         return allocator.allocate(sizeBytes);
     }
 
-    /** Takes a chunk back. The caller must not access it again, because it may be unmapped. */
+    /** Returns a chunk to the pool. The caller must not access it again, because it may be unmapped. */
     void release(Region chunk) {
         spareBytes += chunk.bytes().capacity();
         spares.addFirst(chunk);

@@ -5,7 +5,7 @@ package carousel.ipc.internal.server;
  * waiting will make the client's backlog shrink. Use it on the event loop only.
  */
 final class ClientActivity {
-    /** Whether the current or latest request sends a message. */
+    /** Whether the client's current or latest request is a multicast. */
     private boolean isSendRequest;
 
     /** False if the client sent a message while it had a backlog, and has read nothing since. */
@@ -17,19 +17,18 @@ final class ClientActivity {
         isSendRequest = false;
     }
 
-    /** Records that the current request sends a message, which shows when the session checks for congestion. */
+    /** Marks the current request as a multicast. Called when the session checks for congestion. */
     void sendAttempted() {
         isSendRequest = true;
     }
 
-    /** Records that the session has accepted the current request. */
     void requestAccepted(boolean hasBacklog) {
         if (isSendRequest) {
             hasReadSinceSend = !hasBacklog;
         }
     }
 
-    /** Records that a fragmented message was not sent after all, so the client reads after its next attempt. */
+    /** Records that a fragmented send was interrupted. The client is still expected to read after it has retried. */
     void sendInterrupted() {
         hasReadSinceSend = true;
     }

@@ -28,7 +28,6 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         void close();
     }
 
-    /** The state of the connection. */
     private enum Lifecycle {
         OPEN,
         /** The client has disconnected. The requests that it sent earlier are still served. */
@@ -36,11 +35,10 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         CLOSED
     }
 
-    /** The state of the current request. */
     private enum RequestState {
         /** No request is in progress. */
         IDLE,
-        /** The latest request got TRY_AGAIN, so the client is about to repeat it. */
+        /** The latest request was rejected with TRY_AGAIN, so the client is about to repeat it. */
         REJECTED,
         /** The session has not responded yet. */
         PENDING,
@@ -50,13 +48,13 @@ final class ClientConnection implements IpcClient, Channels.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger("QB");
 
-    /** The number of requests that are served before the loop runs other tasks. */
+    /** The number of requests that are served before the event loop runs other tasks. */
     private static final int REQUESTS_PER_TURN = 64;
 
-    /** More requests than fit into the ring buffer, so that a disconnected client's requests are served in one turn. */
+    /** The request limit after a client disconnects. It exceeds the ring buffer's capacity, so one pass serves all. */
     private static final int MAX_FINAL_REQUESTS = 1 << 16;
 
-    /** A client that is reading a larger backlog must not send, because its messages would refill that backlog. */
+    /** A client that is reading a backlog above this size must wait to send, because it receives its own messages. */
     private static final int MAX_SENDER_BACKLOG_BYTES = 256 << 10;
 
     private static final int ID = 0;
@@ -181,14 +179,14 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     }
 
     /**
-     * Returns whether the client has a large backlog that it will read if its request is held. This excludes a client
-     * that reads only after its next message is sent.
+     * Returns whether the client has a large event backlog that it will read while its request is delayed. False for a
+     * client that reads only after its next message is sent.
      */
     private boolean isBehind() {
         return queued.bytes() > MAX_SENDER_BACKLOG_BYTES && !activity.isCaughtUp() && backlog.isReading(this);
     }
 
-    /** Returns whether the client's request is held or was rejected with TRY_AGAIN. */
+    /** Returns whether the client is waiting to send: its request is delayed or was rejected with TRY_AGAIN. */
     boolean wouldSend() {
         return isHeld() || requestState == RequestState.REJECTED;
     }
@@ -212,7 +210,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         resume();
     }
 
-    /** Retries a held request, unless it still has to wait for slow readers. */
+    /** Retries a delayed request, unless it still has to wait for clients that read their events slowly. */
     void resumeUnlessCongested() {
         if (isHeld() && !isCongested()) {
             resume();
@@ -245,7 +243,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         });
     }
 
-    /** Makes a held request eligible to be read again. */
+    /** Lets the next {@code serve()} retry a request that was delayed for lack of capacity. */
     private void release() {
         if (requestState == RequestState.HELD) {
             requestState = RequestState.IDLE;
@@ -454,8 +452,8 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     // ---- closing
 
     /**
-     * Serves the remaining requests that need not wait, and closes the connection. The client considers those messages
-     * sent, and a zero-copy request still has a file to remove.
+     * Handles a client's disconnect: serves its remaining requests until one would block, then closes. The client
+     * considers those messages sent, and a zero-copy request still has a file to remove.
      */
     void hungUp() {
         if (isOpen()) {
@@ -484,7 +482,6 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         }
     }
 
-    /** Closes the connection and logs the reason as a warning. */
     void disconnect(String reason) {
         if (isOpen()) {
             LOG.warn("The connection of process {} to {} is closed: {}", processId(), service.name(), reason);

@@ -4,8 +4,8 @@ import carousel.api.cmap.CmapValue;
 import java.util.SortedMap;
 
 /**
- * The counters of one connection ({@code stats.ipcs.serviceS.PID.PTR.}, services reference 5). Use them on the event
- * loop only.
+ * The counters of one connection, published under {@code stats.ipcs.serviceS.PID.PTR.} (services reference 5). Use them
+ * on the event loop only.
  */
 final class ConnectionStatistics {
     private final String prefix;
@@ -40,7 +40,6 @@ final class ConnectionStatistics {
         sent = 0;
     }
 
-    /** Resets the cumulative counters. */
     void clear() {
         requests = 0;
         responses = 0;

@@ -13,26 +13,26 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Manages the clients that have queued events: retries the events, delays senders, and enforces the {@link
- * BacklogLimits} by disconnecting clients. A client does not report that it has read, so the queues are polled. On the
- * loop only.
+ * Manages the clients that have queued events ("readers"): retries the events, delays senders, and enforces the {@link
+ * BacklogLimits} by disconnecting clients. A client does not report that it has read, so the queues are polled. Use it
+ * on the event loop only.
  *
- * <p>A sender waits only for readers in its own flow group, and never indefinitely, because a client may send a large
- * state before it reads anything. A reader that makes no progress is waited for until its timeout expires. The timeout
- * is a few milliseconds until a limit is near and then grows, so that a slow reader slows its local senders instead of
- * being disconnected. A client that is waiting to send, and that read after its last message, always has the short
- * timeout, or several such clients would wait for each other. When no member of a group reads, one waiting sender at a
- * time is let through, the one with the largest backlog first.
+ * <p>A sender waits only for readers in its own flow group (for cpg, its process group), and never indefinitely,
+ * because a client may send a large state before it reads anything. Senders wait for a stalled reader until its timeout
+ * expires. The timeout is a few milliseconds until a limit is near and then grows, so that a slow reader slows its
+ * local senders instead of being disconnected. A client that is waiting to send, and that read after its last message,
+ * always has the short timeout, or several such clients would wait for each other. When no member of a group reads, one
+ * waiting sender at a time may send, the one with the largest backlog first.
  */
 final class EventBacklog {
     private static final long MIN_POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(30);
     private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** The longest poll interval for a client that waits to send: it may read nothing until it can. */
+    /** The longest poll interval for a client that is waiting to send, since it may not read until it has sent. */
     private static final long MAX_SENDER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** The timeout of a reader while no limit is near: a few time slices of its threads. */
+    /** How long senders wait for a stalled client while no backlog limit is near: a few scheduler time slices. */
     static final long MIN_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    /** The timeout of a reader at a limit. */
+    /** How long senders wait for a stalled client when a backlog limit is reached. */
     static final long MAX_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Senders wait for an active reader when its backlog exceeds the client limit divided by this. */
@@ -54,13 +54,13 @@ final class EventBacklog {
         }
     }
 
-    /** The readers of one flow group and the senders that wait for them. It exists while it has a reader. */
+    /** Clients that delay each other, such as one cpg group. It exists while any of them has queued events. */
     private static final class FlowGroup {
         private final Object key;
         private final List<Reader> readers = new ArrayList<>();
         private final Set<ClientConnection> delayedSenders = new LinkedHashSet<>();
 
-        /** When a reader last made progress, or a sender was last let through. */
+        /** When a client of this group last read events, or a waiting sender was last allowed to send. */
         private long progressNanos;
 
         FlowGroup(Object key, long nowNanos) {
@@ -89,12 +89,11 @@ final class EventBacklog {
         timer = loop.newTimer(this::poll);
     }
 
-    /** Returns the memory that holds the queued events. */
     EventMemory memory() {
         return memory;
     }
 
-    /** Returns whether a sender has to wait for a reader in its flow group. If so, the sender is resumed later. */
+    /** Returns whether a sender must wait for a slow client in its group. If so, the sender is resumed later. */
     boolean delays(ClientConnection sender) {
         if (groups.isEmpty()) {
             return false;
@@ -107,7 +106,10 @@ final class EventBacklog {
         return true;
     }
 
-    /** Near the total limit the watermark is lower, because many groups below the usual one could exceed the limit. */
+    /**
+     * Returns the backlog size above which senders wait. It is lower when total memory is nearly exhausted, because
+     * many small backlogs could together exceed the limit.
+     */
     private long highWatermarkBytes() {
         long usualBytes = limits.clientBytes() / HIGH_WATERMARK_DIVISOR;
         return totalPressure() > 0 ? usualBytes / HIGH_WATERMARK_DIVISOR : usualBytes;
@@ -142,12 +144,12 @@ final class EventBacklog {
         return Math.max(MIN_TIMEOUT_NANOS, (long) (pressure * MAX_TIMEOUT_NANOS));
     }
 
-    /** Rises from 0 to 1 over the last eighth of the total limit, and is negative below. */
+    /** Returns 0 to 1 as queued events fill the last eighth of the total memory limit, and less than 0 before that. */
     private double totalPressure() {
         return 8.0 * memory.bytes() / limits.totalBytes() - 7;
     }
 
-    /** Records that a client has accepted queued events. */
+    /** Records that a client has read events, so that some of its queued events could be sent. */
     void progressed(ClientConnection client) {
         Reader reader = readers.get(client);
         if (reader != null) {
@@ -194,7 +196,7 @@ final class EventBacklog {
         return groups.computeIfAbsent(client.flowGroup(), key -> new FlowGroup(key, loop.nanoTime()));
     }
 
-    /** Records that a client has moved from one flow group to the one that it now returns. */
+    /** Moves a client from its previous flow control group to {@code client.flowGroup()}. */
     void regrouped(ClientConnection client, Object previousKey) {
         forgetSender(client, previousKey);
         Reader reader = readers.get(client);
@@ -205,7 +207,6 @@ final class EventBacklog {
         }
     }
 
-    /** Forgets a client whose connection is closed. */
     void left(ClientConnection client) {
         forgetSender(client, client.flowGroup());
         forgetReader(client);
@@ -234,7 +235,7 @@ final class EventBacklog {
         resumeSendersIfDrained(group);
     }
 
-    /** Each client has its own interval, so that many stopped clients do not slow down one that reads fast. */
+    /** Retries the queued events. Each client has its own interval, so that stalled clients do not slow a fast one. */
     private void poll() {
         long now = loop.nanoTime();
         for (Reader reader : readers.values()) {

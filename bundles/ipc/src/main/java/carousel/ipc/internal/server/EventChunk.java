@@ -14,12 +14,11 @@ final class EventChunk {
 
     private static final ByteBuffer NO_MEMORY = ByteBuffer.allocate(0);
 
-    /** An empty chunk without capacity. */
     static final EventChunk NONE = new EventChunk(null, null);
 
     private final @Nullable EventQueue writer;
     private final @Nullable Region region;
-    /** Filled up to its position. Replaced by an empty buffer after the last release. */
+    /** The stored events, up to the buffer's position. Replaced by an empty buffer when the chunk is freed. */
     private ByteBuffer memory;
 
     private int holders;
@@ -68,7 +67,6 @@ final class EventChunk {
         return memory.slice(at + LENGTH_BYTES, memory.getInt(at)).order(ByteOrder.nativeOrder());
     }
 
-    /** Returns the offset of the next event. */
     int next(int at) {
         return at + neededBytes(memory.getInt(at));
     }
@@ -77,7 +75,7 @@ final class EventChunk {
         holders++;
     }
 
-    /** Removes a holder. Returns the memory if that was the last holder, otherwise null. */
+    /** Drops one queue's reference. Returns the memory to free if it was the last reference, otherwise null. */
     @Nullable
     Region release() {
         if (--holders > 0) {

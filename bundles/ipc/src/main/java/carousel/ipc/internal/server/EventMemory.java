@@ -39,9 +39,8 @@ final class EventMemory {
     }
 
     /**
-     * Adds an event that has two parts to a queue, and shares another queue's copy if there is one. A queue uses each
-     * copy at most once. Otherwise a series of equal events would grow its bookkeeping on the heap without using any of
-     * the memory that is limited.
+     * Adds an event (head and tail) to a queue, sharing another queue's copy if there is one. A queue uses each copy at
+     * most once; otherwise repeated equal events would grow the queue's heap usage without counting against the limit.
      *
      * @throws IOException when the operating system has no memory
      */

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class EventQueue {
     private static final int MIN_CHUNK_BYTES = 16 << 10;
 
-    /** Only a longer event gets a larger chunk. */
+    /** The maximum size of a chunk, unless a single event needs more. */
     static final int MAX_CHUNK_BYTES = 4 << 20;
 
-    /** The header of a CPG message. It is not payload, so that the client limit does not depend on the message size. */
+    /** The size of a CPG message header. The client's backlog limit excludes it, so message size does not affect it. */
     private static final int HEADER_BYTES = 184;
 
     /** A run of consecutive events in one chunk, from offset {@code from} up to {@code to}, exclusive. */
@@ -51,7 +51,6 @@ final class EventQueue {
         return spans.isEmpty();
     }
 
-    /** Returns the size of all queued events. */
     long bytes() {
         return bytes;
     }
@@ -111,7 +110,6 @@ final class EventQueue {
         return span == null ? null : span.chunk.event(span.from);
     }
 
-    /** Removes the first event after it has been sent. */
     void removeFirst() {
         Span span = spans.getFirst();
         int next = span.chunk.next(span.from);

@@ -60,7 +60,7 @@ public final class IpcRequirements {
                 && bundle.getServiceReference(LocalSockets.class) != null;
     }
 
-    /** A refresh, for example after an update of the API bundle, restarts bundles in any order. */
+    /** Returns whether carousel.native is due to start. An OSGi refresh restarts bundles in any order. */
     private static boolean isNativeBundleAboutToStart(BundleContext bundle) {
         return Arrays.stream(bundle.getBundles())
                 .anyMatch(other -> "carousel.native".equals(other.getSymbolicName())
@@ -75,7 +75,7 @@ public final class IpcRequirements {
                 available.complete(true);
             }
         };
-        bundle.addServiceListener(event -> check.run()); // The framework removes it when this bundle stops.
+        bundle.addServiceListener(event -> check.run()); // OSGi removes the listener when this bundle stops.
         check.run();
         return available
                 .orTimeout(NATIVE_START_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -113,7 +113,7 @@ public final class IpcRequirements {
         }
     }
 
-    /** Fails the start. The log line is needed when this bundle starts in a ready node, which ignores the failure. */
+    /** Makes the node's start fail. Also logs the reason, because a node that has already started ignores failures. */
     static void failStart(Node node, String reason) {
         LOG.error("C clients cannot connect: {}", reason);
         node.delayStartUntil(CompletableFuture.failedFuture(failure(reason)));

@@ -79,21 +79,20 @@ public final class IpcServer implements StatisticsSource {
     private final ChunkPool chunks;
     private final Admission admission;
     private final OrphanedBuffers orphanedBuffers;
-    /** Changed by any thread. */
     private final List<CmapListener> keyListeners = new CopyOnWriteArrayList<>();
 
-    /** On the loop: the socket of each registered service, including sockets that could not be opened. */
+    /** The socket of each registered service, even if it could not be opened. Event loop only. */
     private final Map<IpcService, ServiceSocket> services = new LinkedHashMap<>();
 
-    /** On the loop: null until the configuration has been read. */
+    /** Null until the configuration has been read. Event loop only. */
     private @Nullable IpcType type;
 
-    /** On the loop: null until the server has started. */
+    /** Null until the server has started. Event loop only. */
     private @Nullable EventBacklog backlog;
 
     /**
-     * On the loop: whether the node may run although another cluster engine has the sockets. That holds for nodes on
-     * loopback addresses, which share one host in tests and demonstrations.
+     * Whether the node may run although another cluster engine has the client sockets. True for nodes on loopback
+     * addresses, which share one host in tests and demonstrations. Event loop only.
      */
     private boolean mayShareHost;
 
@@ -139,7 +138,7 @@ public final class IpcServer implements StatisticsSource {
         }
         String problem = IpcRequirements.loopProblem(loop);
         if (problem == null) {
-            if (instance != null) { // first, because the files of a killed node may fill the file system
+            if (instance != null) { // clean up first: a killed node's files may fill /dev/shm
                 new StaleConnectionFiles(SHARED_MEMORY, Path.of(instance)).clear();
             }
             problem = IpcRequirements.sharedMemoryProblem(memory, SHARED_MEMORY);
@@ -152,7 +151,6 @@ public final class IpcServer implements StatisticsSource {
         node.delayStartUntil(node.configuration().thenAcceptAsync(configuration -> start(configuration, limits), loop));
     }
 
-    /** Closes all sockets and disconnects all clients. */
     @Deactivate
     void deactivate() {
         onLoop(() -> {
@@ -208,7 +206,6 @@ public final class IpcServer implements StatisticsSource {
         });
     }
 
-    /** Opens the sockets of all registered services. */
     private void start(ClusterConfiguration configuration, BacklogLimits limits) {
         type = configuration.system().ipcType();
         backlog = new EventBacklog(loop, limits, new EventMemory(chunks));
@@ -247,7 +244,7 @@ public final class IpcServer implements StatisticsSource {
         }
         failures.forEach(
                 (reason, names) -> LOG.error("C clients cannot connect to {}: {}", String.join(", ", names), reason));
-        if (taken) { // reported first: the engine has its own exit status when a link address is taken, too
+        if (taken) { // Report this first, so that its exit status wins if a link address is also in use.
             node.delayStartUntil(CompletableFuture.failedFuture(new CorosyncException(
                     CorosyncStatus.EXIST,
                     "Another cluster engine is using the client sockets. Stop that engine first.")));
@@ -257,14 +254,14 @@ public final class IpcServer implements StatisticsSource {
         }
     }
 
-    /** A user's service is optional, and so is a second service that waits for the name of an open one. */
+    /** Returns whether the node needs this socket to start: a standard service whose name has no open socket yet. */
     private boolean isRequired(ServiceSocket socket) {
         return socket.serviceId() <= MAX_STANDARD_ID
                 && services.values().stream()
                         .noneMatch(other -> other.isOpen() && other.name().equals(socket.name()));
     }
 
-    /** Runs a task on the loop and waits, so that a service's dependencies remain until its sessions are closed. */
+    /** Runs a task on the event loop and waits, so that a service's sessions close before its dependencies go away. */
     private void onLoop(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
@@ -286,7 +283,7 @@ public final class IpcServer implements StatisticsSource {
         }
     }
 
-    // ---- for the sockets, on the loop
+    // ---- called by ServiceSocket, on the event loop
 
     NettyEventLoop loop() {
         return (NettyEventLoop) loop;

@@ -147,7 +147,6 @@ final class MessageRing implements AutoCloseable {
         return headerRegion.value(SEMAPHORE) > 0 ? 0 : words * Integer.BYTES;
     }
 
-    /** Returns whether all messages have been read. */
     boolean isEmpty() {
         return headerRegion.value(SEMAPHORE) == 0;
     }
@@ -196,10 +195,7 @@ final class MessageRing implements AutoCloseable {
         return (chunk + CHUNK_HEADER_WORDS + (length + Integer.BYTES - 1) / Integer.BYTES) % words;
     }
 
-    /**
-     * Returns the offset of a chunk's magic. The data is mapped twice in a row, so this need not wrap even if the chunk
-     * starts at the last word.
-     */
+    /** Returns the offset of a chunk's magic number. It never wraps, because the data is mapped twice in a row. */
     private static int magicAt(int chunk) {
         return (chunk + 1) * Integer.BYTES;
     }

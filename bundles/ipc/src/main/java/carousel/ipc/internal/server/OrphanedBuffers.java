@@ -40,8 +40,8 @@ final class OrphanedBuffers {
     }
 
     /**
-     * Schedules a cleanup after a client has disconnected. It is delayed until that client's files can be distinguished
-     * by age from those that other clients are about to hand over.
+     * Schedules a cleanup after a client has disconnected. The delay lets that client's files grow old enough to be
+     * told apart from the new files of running clients.
      */
     void scheduleCleanup() {
         if (!timer.isRunning()) {

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens the addresses at which clients look for a service (ipc-wire 1). The default is an abstract socket in the
- * network namespace. If libqb's switch file exists, clients use socket files instead. Their directory is fixed when
- * libqb is built, so the node listens in each known directory.
+ * network namespace. If {@code /etc/libqb/force-filesystem-sockets} exists, clients use socket files instead. Their
+ * directory is fixed when libqb is built, so the node listens in each known directory.
  */
 final class ServiceAddresses {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
@@ -23,7 +23,6 @@ final class ServiceAddresses {
 
     /** A listening socket, and its file if it has one. */
     record Listening(int descriptor, @Nullable Path file) {
-        /** Removes the socket file, if any. */
         void withdraw() {
             if (file != null) {
                 ConnectionDirectory.delete(file);
@@ -41,7 +40,7 @@ final class ServiceAddresses {
 
     ServiceAddresses(LocalSockets sockets, Path fileSwitch, List<Path> directories) {
         this.sockets = sockets;
-        usesFiles = Files.exists(fileSwitch); // checked here, because sockets are opened on the event loop
+        usesFiles = Files.exists(fileSwitch); // checked once here, to keep file I/O off the event loop
         this.directories = directories;
     }
 

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /** The listening socket of one service and its client connections. Use it on the event loop only. */
 final class ServiceSocket {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
-    /** The listen backlog. It exceeds Corosync's 128, because a client gets TRY_AGAIN when it is full. */
+    /** The listen backlog. It is larger than Corosync's 128, because clients get TRY_AGAIN when the backlog is full. */
     private static final int BACKLOG = 1024;
 
     private static final int READ_BYTES = 4096;
@@ -62,7 +62,8 @@ final class ServiceSocket {
     /**
      * Starts listening.
      *
-     * @throws IOException if the name is in use or the socket cannot be registered with the loop; nothing stays open
+     * @throws IOException if the name is in use or the socket cannot be registered with the event loop; nothing stays
+     *     open
      */
     void open() throws IOException {
         Deque<Listening> endpoints = new ArrayDeque<>(server.addresses().listen(service.name(), BACKLOG));
@@ -132,7 +133,6 @@ final class ServiceSocket {
         return connections;
     }
 
-    /** Closes the socket and disconnects all its clients. */
     void close() {
         closed = true;
         if (isOpen()) {
@@ -202,8 +202,7 @@ final class ServiceSocket {
             accepted.remove(channel);
             ClientConnection served = connection;
             if (served != null) {
-                server.loop()
-                        .execute(served::hungUp); // after the datagrams that epoll reported together with this event
+                server.loop().execute(served::hungUp); // first read the requests from the same epoll batch
             }
         }
 

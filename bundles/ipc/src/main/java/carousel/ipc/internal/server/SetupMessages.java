@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class SetupMessages {
-    /** Bytes of a request. */
+    /** The size of a setup request in bytes. */
     public static final int REQUEST_BYTES = 24;
 
     static final int RESPONSE_BYTES = 12_328;

@@ -202,7 +202,7 @@ final class SocketChannels implements Channels {
     @Override
     public void close() {
         closed = true;
-        flowControl(FLOW); // a client blocked by flow control would never notice that the node has gone
+        flowControl(FLOW); // unblock the client, or it would never notice that the node has gone
         received.forEach(ByteBuf::release);
         received.clear();
         Futures.ignore(requests.close());

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the files that a killed process of this instance left in shared memory (ipc-wire 14.3). Each connected client
- * that did not outlive the node leaves a few megabytes. The file {@code ipc-process} in the instance directory
+ * Removes the connection files that a killed node process left in shared memory (ipc-wire 14.3). They take a few
+ * megabytes for each client that did not outlive the node. The file {@code ipc-process} in the instance directory
  * identifies the process that owns the connections: one line has its pid, the next its start time.
  */
 final class StaleConnectionFiles {

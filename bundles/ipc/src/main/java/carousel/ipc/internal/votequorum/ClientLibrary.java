@@ -10,23 +10,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a client can receive the event for extra information. The released libvotequorum fails with {@code
- * CS_ERR_LIBRARY} on an unknown event, which would stop corosync-qdevice, and the protocol has no version number.
+ * Detects whether a client's libvotequorum supports the event that carries a quorum device's extra information. The
+ * released library fails with {@code CS_ERR_LIBRARY} on an unknown event, which would stop corosync-qdevice, and the
+ * protocol has no version number.
  */
 final class ClientLibrary {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
 
-    /** The file name of the library in the Corosync 3 releases that lack extra information. */
+    /** The file name of libvotequorum in the Corosync 3 releases that lack the extra information API. */
     private static final String OLD_LIBRARY = "/libvotequorum.so.8.0.0";
 
     private ClientLibrary() {}
 
-    /** Reads the memory map of a process. Must not be called on the event loop. */
+    /** Checks which libvotequorum a process has loaded. Reads {@code /proc}, so do not call it on the event loop. */
     static boolean knowsExtraInformation(int processId) {
         return knowsExtraInformation(Path.of("/proc", Integer.toUnsignedString(processId), "maps"));
     }
 
-    /** Returns false when the old library is mapped, and when that cannot be determined. */
+    /** Returns false if the process has loaded libvotequorum 8.0.0, or if its memory map cannot be read. */
     static boolean knowsExtraInformation(Path memoryMap) {
         try (Stream<String> lines = Files.lines(memoryMap, StandardCharsets.ISO_8859_1)) {
             return lines.noneMatch(line -> line.contains(OLD_LIBRARY));

@@ -27,7 +27,7 @@ final class VotequorumIpcSession implements IpcSession {
     private final Tracking tracking;
     private final IntPredicate hasNewLibrary;
 
-    /** Whether the client has sent a request that only a library with extra information has. */
+    /** Whether the client has used the extra information API, which proves that its libvotequorum supports it. */
     private volatile boolean usesExtraInformation;
 
     VotequorumIpcSession(Votequorum votequorum, IpcClient client) {
@@ -120,13 +120,13 @@ final class VotequorumIpcSession implements IpcSession {
     private VotequorumListener listener(long context, Tracking.Subscriber subscriber) {
         int processId = client.processId();
         return new VotequorumListener() {
-            /** The initial extra information, which a daemon sends after the first quorum event. On the loop only. */
+            /** Extra information events held back until the first quorum event, as in Corosync. Event loop only. */
             private final List<ByteBuffer> initialExtras = new ArrayList<>();
 
-            /** On the loop only. */
+            /** Accessed on the event loop only. */
             private boolean initialStateSent;
 
-            /** Null until the first extra information arrives. Used by the listener's calls only. */
+            /** Whether the client's library supports extra information; null until needed. Callbacks only. */
             private @Nullable Boolean newLibrary;
 
             @Override

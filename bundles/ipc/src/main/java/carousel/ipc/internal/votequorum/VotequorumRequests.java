@@ -40,7 +40,6 @@ final class VotequorumRequests {
     static final int SET_EXTRA = 10;
     static final int GET_EXTRA = 11;
 
-    /** Maximum size of the extra information. */
     private static final int MAX_EXTRA_BYTES = 4096;
 
     private static final int[] MIN_BYTES = {24, 24, 24, 32, 16, 272, 272, 528, 296, 280, 24, 24};
@@ -58,7 +57,6 @@ final class VotequorumRequests {
         return id >= 0 && id < MIN_BYTES.length ? MIN_BYTES[id] : IpcService.UNKNOWN_REQUEST;
     }
 
-    /** Returns the node that the request queries. */
     static int nodeId(ByteBuffer request) {
         return request.getInt(FIRST);
     }

@@ -35,7 +35,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes the {@link Cfg} service and registers cluster service 1 with the engine. */
+/** Publishes the {@link Cfg} service and registers it with the engine as Corosync's service id 1. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cfg.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cfg")
 public final class CfgComponent implements Cfg {
@@ -58,14 +58,16 @@ public final class CfgComponent implements Cfg {
         registration.unregister();
     }
 
-    /** Absent if no service writes log files. */
+    /** The service that reopens log files, or null if none is running. */
     @Reference(
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable LogTargets logTargets;
 
-    /** Provides the addresses of satellites. */
+    /**
+     * Provides the addresses of satellites, the nodes that attach through a ring member instead of joining the ring.
+     */
     @Reference(
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
@@ -147,7 +149,7 @@ public final class CfgComponent implements Cfg {
             return CompletableFuture.failedFuture(new CorosyncException(
                     CorosyncStatus.NOT_EXIST, "Cannot reopen the log files: the logging service is not running."));
         }
-        // The log thread completes the reopen. A blocking action of the caller must not stop the log.
+        // Switch threads: the log thread completes this future, and a blocking callback must not stall logging.
         return targets.reopen()
                 .handleAsync(
                         (unused, failure) -> {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Service 1: carries reload, kill and shutdown requests between nodes. It has no state to synchronise. */
+/** The cfg service (id 1). It carries reload, kill and shutdown requests and has no state to synchronise. */
 final class CfgService implements ClusterService {
     private static final int FUNCTIONS = 5;
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
@@ -35,19 +35,17 @@ final class CfgService implements ClusterService {
 
     private final LoopCalls calls;
 
-    /** Messages that the ring has not accepted yet. This field and those below are confined to the loop. */
+    /** Messages that the ring has not accepted yet. This field and those below are confined to the event loop. */
     private final Queue<ByteBuffer> sendQueue = new ArrayDeque<>();
 
     /** The results of local reload requests that have not completed yet. */
     private final Queue<CompletableFuture<ReloadResult>> reloads = new ArrayDeque<>();
 
-    /** The members of the current ring. */
     private List<Integer> members = List.of();
 
-    /** Delivered reloads that have not started yet, oldest first. */
+    /** Reload requests that the ring has delivered and that have not started yet, oldest first. */
     private final Queue<Reload> pending = new ArrayDeque<>();
 
-    /** The reload in progress, or null. */
     private @Nullable Reload current;
 
     private final CryptoPhases cryptoPhases =
@@ -62,12 +60,12 @@ final class CfgService implements ClusterService {
 
     // ---- from any thread
 
-    /** Runs a request on the loop. The future fails if no node is attached. */
+    /** Runs a request on the event loop. The future fails if the node is not running. */
     <T> CompletableFuture<T> request(LoopCalls.Call<T> request) {
         return calls.call(request);
     }
 
-    // ---- requests, on the loop
+    // ---- requests, on the event loop
 
     void reload(ServiceContext ring, CompletableFuture<ReloadResult> result) {
         if (send(CfgMessages.reload(ring.nodeId()), result)) {
@@ -140,7 +138,7 @@ final class CfgService implements ClusterService {
         }
     }
 
-    // ---- the engine's calls
+    // ---- called by the engine
 
     @Override
     public int id() {
@@ -167,7 +165,7 @@ final class CfgService implements ClusterService {
         calls.attach(newContext);
         cryptoPhases.attach(newContext);
         if (newContext.control().isCryptoChanging()) {
-            cryptoPhases.begin(); // the service was restarted during a key change
+            cryptoPhases.begin(); // the service restarted during an encryption key change
         }
     }
 

@@ -10,16 +10,15 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates the phases of a key change. A node sends "activate" when it has loaded the new key, and "clean up" when
- * it uses that key.
+ * Coordinates the phases of an encryption key change. A node sends "activate" when it has loaded the new key, and
+ * "clean up" when it uses that key.
  *
- * <p>Corosync switches to the new key when its own first message is delivered, and discards the old key when its second
- * is. A member that has not received the reload by then, because a packet was lost, can no longer decrypt anything and
- * drops out. Delivery of a node's own message does not show how far the others are, but their messages do. This node
- * therefore takes each step only after all members have announced the same phase. A timeout covers members that never
- * will, because the key in their file has not changed.
+ * <p>Corosync switches to the new key when its own "activate" is delivered, and discards the old key when its own
+ * "clean up" is. A member that has not received the reload by then, because a packet was lost, can no longer decrypt
+ * anything and drops out. This node therefore takes each step only after all members have announced the same phase. A
+ * timeout covers members that never will, because the key in their file has not changed.
  *
- * <p>Use only on the loop.
+ * <p>Use it on the event loop only.
  */
 final class CryptoPhases {
     /**
@@ -87,9 +86,7 @@ final class CryptoPhases {
         }
     }
 
-    /**
-     * Abandons the change after a failed reload. Returns whether the new key may be discarded: not if the ring uses it.
-     */
+    /** Abandons the key change after a failed reload. Returns true if the new key is unused and may be discarded. */
     boolean withdraw() {
         if (stage != Stage.EXPECTED) {
             return false;
@@ -98,7 +95,7 @@ final class CryptoPhases {
         return true;
     }
 
-    /** Returns whether a change is in progress on this node or, as far as this node knows, on another member. */
+    /** Returns whether a key change is in progress on this node or, as far as it knows, on another member. */
     boolean isBusy() {
         return stage != Stage.NONE || !cleaned.containsAll(activated);
     }
@@ -112,7 +109,6 @@ final class CryptoPhases {
         advance();
     }
 
-    /** Handles the phase that a member announced. */
     void received(int phase, int sender) {
         boolean own = ring != null && sender == ring.nodeId();
         switch (phase) {
@@ -120,7 +116,7 @@ final class CryptoPhases {
                 activated.add(sender);
                 cleaned.remove(sender);
                 if (stage == Stage.EXPECTED) {
-                    begin(); // another member has accepted the file
+                    begin(); // another member has accepted the new configuration
                 }
             }
             case CfgMessages.CLEAN_UP -> {

@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Combines the configured nodes and links with the link manager's view of them. */
 final class NodeStates {
-    /** The only version that libknet has had so far (knet-wire 2). */
+    /** The only wire protocol version that libknet has had so far (knet-wire 2). */
     private static final int ONWIRE_VERSION = 1;
 
     private static final int OWN_MTU_BYTES = 65_535;

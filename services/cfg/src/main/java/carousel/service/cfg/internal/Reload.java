@@ -6,7 +6,7 @@ import carousel.api.service.NodeControl;
 import carousel.api.service.PendingReload;
 import java.util.concurrent.CompletableFuture;
 
-/** A delivered reload request, with the file as it was at delivery. */
+/** A reload request, with the configuration file's content at the time the request was delivered. */
 final class Reload {
     private final int sender;
     private final PendingReload file;

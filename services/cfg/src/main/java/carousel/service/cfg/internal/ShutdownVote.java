@@ -20,10 +20,9 @@ final class ShutdownVote {
     private final Executor executor;
     private final LongSupplier timeoutMillis;
 
-    /** Guarded by this, as is the ballot. */
+    /** Guarded by this, as is {@code ballot}. */
     private final Set<ShutdownListener> listeners = new LinkedHashSet<>();
 
-    /** The vote in progress, or null. */
     private @Nullable Ballot ballot;
 
     /**
@@ -50,7 +49,7 @@ final class ShutdownVote {
         listeners.remove(listener);
     }
 
-    /** Removes a listener and withdraws any veto of it from the current vote. */
+    /** Removes a listener. If it has vetoed the current vote, the veto is withdrawn. */
     void remove(ShutdownListener listener) {
         Ballot current;
         synchronized (this) {

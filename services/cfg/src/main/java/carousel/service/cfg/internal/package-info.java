@@ -1,4 +1,4 @@
-/** Service 1: reloads the configuration, and kills or shuts down nodes. */
+/** The cfg service (id 1): reloads the configuration, and kills or shuts down nodes. */
 @NullMarked
 package carousel.service.cfg.internal;
 

@@ -29,7 +29,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Publishes the {@link Cmap} service, registers cluster service 0 with the engine, and handles the trigger keys. */
+/** Publishes the {@link Cmap} service (id 0), and handles the keys that trigger a dump or a new ring when set. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cmap.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cmap")
 public final class CmapComponent implements Cmap {
@@ -113,7 +113,7 @@ public final class CmapComponent implements Cmap {
         }
     }
 
-    /** Ignores the initial value "no", which the node writes itself. */
+    /** Returns false for the value "no", which the node itself writes as the key's initial value. */
     private static boolean isSetByClient(CmapEvent event) {
         return !CmapValue.of("no").equals(event.newValue());
     }

@@ -89,7 +89,7 @@ final class CmapMessage {
         return message.get(message.position() + REASON_OFFSET) == REASON_SYNC;
     }
 
-    /** Returns the version in a valid message, or 0 if it is not set. */
+    /** Returns the {@code totem.config_version} in a valid message, or 0 if it is not set. */
     static long version(ByteBuffer message) {
         int items = Byte.toUnsignedInt(message.get(message.position() + ITEMS_OFFSET));
         int at = message.position() + FIRST_ITEM;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service 0: maintains the node's keys in the map and exchanges {@code totem.config_version} (config reference 9.5). A
- * node that joins with an older configuration than the other members shuts down before it acts on that configuration.
+ * The cmap service (id 0): maintains the node's keys and exchanges {@code totem.config_version} (config reference 9.5).
+ * A node that joins with an older configuration than the other members shuts down before it acts on it.
  */
 final class CmapService implements ClusterService {
     private static final int FUNCTIONS = 1;
@@ -23,7 +23,7 @@ final class CmapService implements ClusterService {
     private final NodeAccess node;
     private final NodeKeys keys;
     private @Nullable ServiceContext context;
-    /** Whether this node has been in a ring with others. The version is checked only in the first such ring. */
+    /** Whether this node has been in a ring with others. {@code config_version} is checked only in the first one. */
     private boolean hasJoinedOthers;
 
     private int members;

@@ -72,7 +72,7 @@ final class LinkKeys {
         TrafficStatistics total = statistics.total();
         packets("total", total);
         putUnsigned64("tx_total_errors", total.txErrors());
-        putUnsigned64("rx_total_retries", total.txRetries()); // libknet's name for it
+        putUnsigned64("rx_total_retries", total.txRetries()); // libknet reports tx retries under this rx name
         return keys;
     }
 
@@ -100,7 +100,7 @@ final class LinkKeys {
         keys.put(prefix + name, CmapValue.unsigned64(number));
     }
 
-    /** Truncates to 32 bits, where Corosync's counter would wrap. */
+    /** Stores the low 32 bits, so that the counter wraps as Corosync's does. */
     private void putUnsigned32(String name, long number) {
         keys.put(prefix + name, CmapValue.unsigned32(number & 0xffff_ffffL));
     }

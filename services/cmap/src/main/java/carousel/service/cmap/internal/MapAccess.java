@@ -31,7 +31,7 @@ final class MapAccess implements Cmap {
     /** Prefixes of the keys that change the running configuration when set. */
     private static final List<String> CONFIGURATION = List.of("totem.", "quorum.", "logging.");
 
-    /** A one-time command, not a setting, despite its prefix. */
+    /** This key triggers a one-time action. It is not a setting, although it starts with "quorum.". */
     private static final String CANCEL_WAIT_FOR_ALL = "quorum.cancel_wait_for_all";
 
     private final KeyStore store;
@@ -163,7 +163,7 @@ final class MapAccess implements Cmap {
                 throw missing(key);
             }
             if (isConfiguration(key)) {
-                // a key that the node publishes but no file can contain exists only in the store
+                // Also delete from the store: keys that the node publishes itself are not in the configuration.
                 return change(key, null).thenRun(() -> store.delete(key));
             }
             if (!store.delete(key)) {
@@ -211,7 +211,7 @@ final class MapAccess implements Cmap {
         }));
     }
 
-    /** Accepts any name, as Corosync does. A name that is not a valid key never produces an event. */
+    /** Tracks a key. Accepts any name, as Corosync does; an invalid name never produces an event. */
     @Override
     public CmapTrack track(CmapMap map, String key, Set<CmapEvent.Kind> kinds, CmapListener listener) {
         node.requireNode();

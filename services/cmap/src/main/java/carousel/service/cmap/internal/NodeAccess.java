@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /** Gives other threads access to the node that the service is attached to. */
 final class NodeAccess {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
-    /** Completes the futures, so that their callbacks do not run on the loop. */
+    /** Completes the futures, so that their callbacks do not run on the event loop. */
     private final Executor results;
 
     private volatile @Nullable ServiceContext context;
@@ -34,25 +34,23 @@ final class NodeAccess {
         context = null;
     }
 
-    /** Returns the node's context, or null while detached. */
     @Nullable
     ServiceContext context() {
         return context;
     }
 
-    /** Throws if the service is not attached to a node. */
     void requireNode() {
         if (context == null) {
             throw notRunning();
         }
     }
 
-    /** Runs a query on the node's loop. */
+    /** Runs a query on the node's event loop. */
     <T> CompletableFuture<T> query(Function<NodeControl, T> query) {
         return queryAsync(control -> CompletableFuture.completedFuture(query.apply(control)));
     }
 
-    /** Runs a task on the node's loop. Does nothing while detached. */
+    /** Runs a task on the event loop. Does nothing if the node is not running. */
     void execute(Consumer<NodeControl> task) {
         ServiceContext node = context;
         if (node != null) {
@@ -64,7 +62,7 @@ final class NodeAccess {
         }
     }
 
-    /** Starts an asynchronous operation on the node's loop. */
+    /** Starts an asynchronous operation on the node's event loop. */
     <T> CompletableFuture<T> queryAsync(Function<NodeControl, CompletableFuture<T>> query) {
         ServiceContext node = context;
         CompletableFuture<T> result = new CompletableFuture<>();

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /**
  * Maintains the keys of a running node: its configuration, the ring members and its services (services reference 5.4).
- * Use only on the loop.
+ * Use it on the event loop only.
  */
 final class NodeKeys {
     static final String DUMP_STATE = "runtime.blackbox.dump_state";
@@ -31,7 +31,7 @@ final class NodeKeys {
 
     private final Icmap map;
 
-    /** The keys written from the configuration, remembered so that the next attached node can delete stale ones. */
+    /** The keys written from the configuration, so that stale ones can be deleted when the node restarts. */
     private final Set<String> configurationKeys = new HashSet<>();
 
     private final Map<Integer, String> addresses = new HashMap<>();
@@ -42,7 +42,7 @@ final class NodeKeys {
         this.map = map;
     }
 
-    /** Writes the keys of a newly attached node and deletes those that the previous node left. */
+    /** Writes the keys when the node starts, and deletes those left from its previous run. */
     void attached(NodeControl node) {
         ClusterConfiguration configuration = node.configuration();
         configurationKeys.stream()
@@ -75,7 +75,6 @@ final class NodeKeys {
         }
     }
 
-    /** Applies a configuration change to the keys. */
     void configurationChanged(ReloadPlan change) {
         change.keys().forEach((key, values) -> {
             CmapValue after = values.after();
@@ -125,7 +124,7 @@ final class NodeKeys {
         map.set(MEMBERS + id(member) + ".config_version", CmapValue.unsigned64(version));
     }
 
-    /** Publishes the attached services, given by id. */
+    /** Publishes the running services, by id, under {@code internal_configuration.service.}. */
     void services(SortedMap<Integer, String> services) {
         Map<String, CmapValue> values = new TreeMap<>();
         services.forEach((id, name) -> {

@@ -12,12 +12,12 @@ import java.util.function.Function;
 /**
  * A source of the node's own counters.
  *
- * @param node gives access to the node's loop
+ * @param node gives access to the node's event loop
  * @param map the map in which the counters appear
  * @param prefix the prefix of their keys
  * @param clearName the name under {@code stats.clear.}; empty if they cannot be cleared
- * @param reading reads the counters, on the loop
- * @param clearing clears the counters, on the loop
+ * @param reading reads the counters, on the event loop
+ * @param clearing clears the counters, on the event loop
  */
 record NodeSource(
         NodeAccess node,

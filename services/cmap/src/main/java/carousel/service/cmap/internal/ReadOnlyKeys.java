@@ -42,7 +42,7 @@ final class ReadOnlyKeys {
             "quorum.expected_votes_tracking",
             "quorum.auto_tie_breaker",
             "quorum.auto_tie_breaker_node",
-            // the hook runs as root, but clients that may write keys need not be root
+            // this key names a program that runs as root, and clients need not be root
             "maglev.hook");
 
     private ReadOnlyKeys() {}

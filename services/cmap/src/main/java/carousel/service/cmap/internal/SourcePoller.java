@@ -36,10 +36,7 @@ final class SourcePoller implements CmapTrack {
     private NavigableMap<String, CmapValue> last = new TreeMap<>();
 
     /**
-     * Creates a watch that is not polling yet.
-     *
-     * @param keyOrPrefix the key or prefix, for messages
-     * @param kinds the kinds of event to report
+     * @param keyOrPrefix the polled key or prefix, for messages
      * @param pollScheduler runs a task after the polling interval
      */
     SourcePoller(
@@ -117,7 +114,6 @@ final class SourcePoller implements CmapTrack {
         }
     }
 
-    /** Returns an executor that runs tasks on the common pool after a real-time delay. */
     static Executor delayedExecutor(long millis) {
         return CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS);
     }

@@ -24,7 +24,7 @@ final class Sources {
 
     private final List<StatisticsSource> sources = new CopyOnWriteArrayList<>();
 
-    /** The subscribers to keys that sources announce. */
+    /** The listeners for keys that sources report as added or deleted. */
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
 
     /** Guarded by itself. */
@@ -42,7 +42,7 @@ final class Sources {
         }
     }
 
-    /** Removes a source. An announcing source is tracked until its remaining keys are read and reported as deleted. */
+    /** Removes a source. If it reports its key changes, its remaining keys are reported as deleted. */
     void remove(StatisticsSource source) {
         sources.remove(source);
         CmapTrack track;
@@ -70,7 +70,7 @@ final class Sources {
     }
 
     /**
-     * Subscribes to the keys that sources announce.
+     * Subscribes to the key additions and deletions that sources report themselves.
      *
      * @param listener called on any thread; must not block
      */
@@ -100,7 +100,7 @@ final class Sources {
         return read(map, prefix, source -> true);
     }
 
-    /** Reads only the sources that do not announce their keys. */
+    /** Reads the keys of the sources that must be polled because they do not report changes. */
     CompletableFuture<NavigableMap<String, CmapValue>> readUnannounced(CmapMap map, String prefix) {
         return read(map, prefix, source -> !source.announcesKeys());
     }

@@ -86,11 +86,10 @@ final class Trackers {
         copy.addAll(kinds);
         Tracker tracker = new Tracker(key, isPrefix, copy, executor, listener);
         trackers.add(tracker);
-        trackers.sort(Tracker.ORDER); // a stable sort
+        trackers.sort(Tracker.ORDER); // the sort is stable, so equal trackers keep their order
         return tracker;
     }
 
-    /** Dispatches a change to the trackers of its key. */
     synchronized void dispatch(CmapEvent event) {
         for (Tracker tracker : trackers) {
             if (tracker.matches(event)) {

@@ -1,4 +1,4 @@
-/** Service 0: the configuration map, the statistics map, and the exchange of configuration versions between nodes. */
+/** The cmap service (id 0): the configuration and statistics maps, and the exchange of configuration versions. */
 @NullMarked
 package carousel.service.cmap.internal;
 

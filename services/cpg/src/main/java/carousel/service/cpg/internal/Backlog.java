@@ -38,7 +38,7 @@ final class Backlog {
         return heapBytes / 32;
     }
 
-    /** Returns whether all listeners together exceed {@link #pauseBytes}, so that some group might. */
+    /** Returns whether the total backlog exceeds {@link #pauseBytes}. If not, no group needs to pause. */
     boolean isHigh() {
         if (queuedBytes.get() <= pauseBytes()) {
             return false;

@@ -37,10 +37,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Publishes the {@link Cpg} service, joins whiteboard listeners to their groups, and registers cluster service 2 with
- * the engine.
- */
+/** Publishes the {@link Cpg} service (id 2), and joins listeners registered as OSGi services to their groups. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cpg.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cpg")
 @Capability(namespace = "osgi.service", attribute = "objectClass:List<String>=\"carousel.api.cpg.GroupRelay\"")
@@ -48,14 +45,14 @@ public final class CpgComponent implements Cpg {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
     private final ExecutorService pool = Executors.newCachedThreadPool(threads());
-    /** Results complete on the common pool, which compensates for threads that block on other results. */
+    /** Futures complete on the common pool, which adds threads when a callback blocks on another future. */
     private final CpgService service = new CpgService(
             ForkJoinPool.commonPool(), new Backlog(Runtime.getRuntime().maxMemory()));
 
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<GroupRelay> relay;
 
-    /** The sessions of whiteboard listeners, by service id. Guarded by itself. */
+    /** The sessions of listeners registered as OSGi services, by OSGi service id. Guarded by itself. */
     private final Map<Object, Session> whiteboard = new HashMap<>();
 
     @Activate
@@ -95,7 +92,10 @@ public final class CpgComponent implements Cpg {
         return executor == null ? pool : executor;
     }
 
-    /** Returns an executor that runs a task inline when called on the loop, and otherwise submits it to the loop. */
+    /**
+     * Returns an executor that runs a task inline when called on the event loop, and otherwise submits it to the event
+     * loop.
+     */
     static Executor inlineExecutor(EventLoop loop) {
         return task -> {
             if (loop.inEventLoop()) {

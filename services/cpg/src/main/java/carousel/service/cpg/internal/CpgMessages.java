@@ -94,7 +94,7 @@ final class CpgMessages {
     /** A process in a group, as in one entry of a join list. */
     record GroupProcess(int processId, GroupName group) {}
 
-    /** Splits the processes into as many lists as needed to keep each short. Receivers merge the lists of a node. */
+    /** Splits the processes into join lists of limited length. Receivers merge all lists from one node. */
     static List<ByteBuffer> joinLists(List<GroupProcess> processes) {
         List<ByteBuffer> lists = new ArrayList<>();
         for (int from = 0; from < processes.size(); from += MAX_JOINLIST_ENTRIES) {
@@ -180,7 +180,7 @@ final class CpgMessages {
         message.putInt(at, group.length());
         group.put(message, at + NAME_VALUE);
         for (int end = group.length(); end < Cpg.MAX_GROUP_NAME_BYTES; end++) {
-            message.put(at + NAME_VALUE + end, (byte) 0); // C clients read it as a string, and the buffer is reused
+            message.put(at + NAME_VALUE + end, (byte) 0); // pad with NULs: C clients read a string
         }
     }
 
@@ -325,7 +325,7 @@ final class CpgMessages {
         return new GroupProcess(message.getInt(at), name(message, name + NAME_VALUE, message.getInt(name)));
     }
 
-    /** Returns the number that {@link #mcast} wrote, or 0 if the message is too short. */
+    /** Returns the 64-bit payload of a multicast built by {@link #mcast}, or 0 if the message is too short. */
     static long number(ByteBuffer message) {
         return message.remaining() < MCAST_HEADER + Long.BYTES ? 0 : message.getLong(message.position() + MCAST_HEADER);
     }

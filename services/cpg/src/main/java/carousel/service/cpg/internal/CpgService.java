@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service 2: applies the ordered messages to the groups. Sessions survive a restart of the node: they wait while the
- * service is detached, and rejoin when it is attached again.
+ * The cpg service (id 2): applies the ordered messages to the groups. Sessions survive a restart of the node: they wait
+ * while it is stopped, and then rejoin their groups.
  */
 final class CpgService implements ClusterService {
     private static final int FUNCTIONS = 7;
@@ -52,17 +52,16 @@ final class CpgService implements ClusterService {
     /** The sessions that have not ended. Modified by any thread. */
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
 
-    /** Set by the loop, read by any thread. */
+    /** Set on the event loop, read by any thread. */
     private volatile @Nullable ServiceContext context;
 
     private volatile int nodeId;
 
-    /** Changed by any thread. */
     private final List<RingTracker> ringTrackers = new CopyOnWriteArrayList<>();
 
     private final AtomicBoolean pumpScheduled = new AtomicBoolean();
 
-    /** Set once, by any thread. New sessions are then rejected, and existing ones end when the service is detached. */
+    /** Set once, by any thread, when the bundle stops. New sessions are rejected; existing ones end on detach. */
     private volatile @Nullable Stop stop;
 
     /** The number of delivered messages. It shows whether a session joined before a fragmented message began. */
@@ -75,8 +74,8 @@ final class CpgService implements ClusterService {
     /**
      * Creates a detached service.
      *
-     * @param results completes the futures of applications, so that their code never runs on the loop. One task must
-     *     not have to wait for another
+     * @param results completes the futures of applications, so that their code never runs on the event loop. One task
+     *     must not have to wait for another
      * @param backlog limits the data queued for listeners
      */
     CpgService(Executor results, Backlog backlog) {
@@ -104,7 +103,9 @@ final class CpgService implements ClusterService {
         return session;
     }
 
-    /** Other nodes recognise this node's services by their process ids, so no other session may get such an id. */
+    /**
+     * Chooses a session's process id. In internal groups, some ids are reserved to identify the node's own services.
+     */
     private int processId(JoinRequest request, boolean isService) {
         GroupName name = request.group();
         boolean isInternal = InternalGroup.named(name).isPresent();
@@ -132,7 +133,7 @@ final class CpgService implements ClusterService {
         return processId;
     }
 
-    /** A process can be in a group only once (services reference 2.2). */
+    /** Throws if the process is already in the group, which it can join only once (services reference 2.2). */
     private void requireAbsent(GroupName name, int processId) {
         Session present = ownSession(name, processId);
         if (present != null) {
@@ -145,7 +146,7 @@ final class CpgService implements ClusterService {
         }
     }
 
-    /** Starts the leave of a closed session. */
+    /** Makes a closed session leave its group. */
     void leave(Session session) {
         if (context == null && sessions.contains(session)) {
             finish(session);
@@ -154,7 +155,7 @@ final class CpgService implements ClusterService {
         }
     }
 
-    /** Schedules one run of the sender on the loop, however often this method is called before it runs. */
+    /** Schedules one run of the sender on the event loop, however often this method is called before it runs. */
     void wake() {
         ServiceContext attached = context;
         if (attached != null
@@ -176,12 +177,11 @@ final class CpgService implements ClusterService {
         return nodeId;
     }
 
-    /** Returns the relay for satellites. Use it only on the loop. */
+    /** Returns the relay that sends and receives for this node's satellites. Use it on the event loop only. */
     Relay relay() {
         return relay;
     }
 
-    /** Returns the node's context, or null while the service is detached. */
     @Nullable
     ServiceContext context() {
         return context;
@@ -199,12 +199,12 @@ final class CpgService implements ClusterService {
         return backlog;
     }
 
-    /** Returns the size of all incomplete fragmented messages. Call only on the loop. */
+    /** Returns the size of all incomplete fragmented messages. Call only on the event loop. */
     long assembledBytes() {
         return groups.assembledBytes();
     }
 
-    /** Completes a result on another thread, so that application code never runs on the loop. */
+    /** Completes a result on another thread, so that application code never runs on the event loop. */
     void complete(Runnable result) {
         results.execute(result);
     }
@@ -213,7 +213,6 @@ final class CpgService implements ClusterService {
         results.execute(() -> future.completeExceptionally(problem));
     }
 
-    /** Reports future rings to a listener. */
     AutoCloseable trackRing(Executor executor, RingListener listener) {
         RingTracker tracker = new RingTracker(executor, listener);
         ringTrackers.add(tracker);
@@ -224,7 +223,6 @@ final class CpgService implements ClusterService {
         return ringTrackers;
     }
 
-    /** Returns all groups with their members, read on the loop. */
     CompletableFuture<SortedMap<GroupName, List<GroupMember>>> groups() {
         return queryOnLoop(() -> {
             SortedMap<GroupName, List<GroupMember>> snapshot = new TreeMap<>();
@@ -233,7 +231,6 @@ final class CpgService implements ClusterService {
         });
     }
 
-    /** Returns the members of one group, read on the loop. */
     CompletableFuture<List<GroupMember>> members(GroupName name) {
         return queryOnLoop(() -> {
             Group group = groups.find(name);
@@ -284,7 +281,7 @@ final class CpgService implements ClusterService {
         stopped.onStopped().run();
     }
 
-    // ---- on the loop
+    // ---- on the event loop
 
     @Override
     public int id() {
@@ -310,7 +307,7 @@ final class CpgService implements ClusterService {
     public void attach(ServiceContext newContext) {
         nodeId = newContext.nodeId();
         sync.reset();
-        pumpScheduled.set(false); // the new node may have a different loop
+        pumpScheduled.set(false); // the restarted node may have a different event loop
         context = newContext;
     }
 
@@ -379,8 +376,8 @@ final class CpgService implements ClusterService {
     }
 
     /**
-     * Polls again soon and ignores wake-ups until then. Otherwise the loop would preempt a busy sender at every
-     * message.
+     * Polls the send queues after a short delay and ignores wake-ups until then. Otherwise the event loop would preempt
+     * a busy sending thread at every message.
      */
     private void linger(ServiceContext attached) {
         LoopTimer timer = lingerTimer;
@@ -393,10 +390,7 @@ final class CpgService implements ClusterService {
         }
     }
 
-    /**
-     * Notifies a blocked sender only when the cause has gone. It retries immediately, which must not become a busy
-     * loop.
-     */
+    /** Notifies a blocked sender once the cause has gone. Notifying earlier would make it retry in a busy loop. */
     private void notifyIfUnblocked(Session session, boolean ringHasCapacity) {
         boolean isUnblocked = switch (session.blockReason) {
             case NONE -> false;

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Delivers messages to the local sessions of their groups, and reassembles fragmented ones. Use only on the loop. */
+/**
+ * Delivers messages to the local sessions of their groups, and reassembles fragmented ones. Use it on the event loop
+ * only.
+ */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
@@ -28,10 +31,8 @@ final class Delivery {
     private boolean isFlushScheduled;
 
     /**
-     * Creates the delivery.
-     *
      * @param sessions a live view of the sessions that have not ended
-     * @param endOfTurn runs a task on the loop after the input that is currently available has been processed
+     * @param endOfTurn runs a task on the event loop after the currently available input has been processed
      */
     Delivery(GroupTable groups, Backlog backlog, List<Session> sessions, Executor endOfTurn) {
         this.endOfTurn = endOfTurn;
@@ -40,7 +41,7 @@ final class Delivery {
         this.sessions = sessions;
     }
 
-    /** Delivers an unfragmented message. Listeners on the loop borrow the buffer; all others share one copy. */
+    /** Delivers an unfragmented message. Listeners on the event loop borrow the buffer; all others share one copy. */
     void multicastReceived(int node, ByteBuffer message) {
         Group group = groups.find(message);
         if (group == null || !group.hasMemberOn(node)) {
@@ -58,7 +59,7 @@ final class Delivery {
         int at = message.position() + CpgMessages.MCAST_HEADER;
         int length = message.limit() - at;
         if (group.isInternal()) {
-            flush(); // a batch goes to all sessions of a group, so these messages cannot be batched
+            flush(); // internal groups filter messages per session, so they cannot use batches
             deliver(group, from, copy(message, at, length), Long.MAX_VALUE);
             return;
         }
@@ -89,7 +90,7 @@ final class Delivery {
         }
     }
 
-    /** Posts the batch at the end of a loop iteration, or when the node stops. */
+    /** Hands the batched messages to the listeners, at the end of an event loop iteration or when the node stops. */
     void endTurn() {
         isFlushScheduled = false;
         flush();
@@ -163,7 +164,7 @@ final class Delivery {
     }
 
     /**
-     * Evicts the sessions of the group that uses the most memory, which need not be the one that got the last fragment.
+     * While incomplete fragmented messages exceed their limit, evicts the sessions of the group that holds the most.
      */
     private void limitAssemblies() {
         while (groups.assembledBytes() > backlog.limitBytes()) {

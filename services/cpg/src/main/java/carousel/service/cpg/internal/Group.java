@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One group: its members on all nodes, and its local sessions. Use only on the loop. */
+/** One group: its members on all nodes, and its local sessions. Use it on the event loop only. */
 final class Group {
     private final GroupName name;
     private final String text;
@@ -28,7 +28,7 @@ final class Group {
     private List<Integer> satellites = List.of();
     private long satellitesVersion = -1;
 
-    /** Null for an ordinary group. */
+    /** Set only for an internal group, which the nodes' own services use. */
     private final @Nullable ParticipantView view;
 
     Group(GroupName name, Participants participants) {
@@ -66,8 +66,8 @@ final class Group {
     }
 
     /**
-     * Returns the number of membership changes. A change between the fragments of a message aborts it (services
-     * reference 2.1).
+     * Returns the number of membership changes that the sender has seen. A change between the fragments of a message
+     * aborts the message (services reference 2.1).
      */
     long changes(Session sender) {
         return (view != null && sender.isService()) ? view.changes() : changes;
@@ -83,14 +83,14 @@ final class Group {
      * @param nodeChanges the number of changes of {@code nodes} so far
      */
     List<Integer> nodesAmong(Collection<Integer> nodes, long nodeChanges) {
-        if (satellitesVersion != changes + nodeChanges) { // both counters only increase
+        if (satellitesVersion != changes + nodeChanges) { // both counters only grow, so any change shows in the sum
             satellites = nodes.stream().filter(this::hasMemberOn).toList();
             satellitesVersion = changes + nodeChanges;
         }
         return satellites;
     }
 
-    /** Returns the bytes queued for the listeners that may slow a sender down. A service never waits for observers. */
+    /** Returns the listener backlog that throttles a sender. The node's own services ignore applications' backlog. */
     long backlogBytes(Session sender) {
         long sum = 0;
         for (Session session : sessions) {
@@ -122,7 +122,7 @@ final class Group {
         }
     }
 
-    /** Notifies the services if a new ring has changed which of the same members are participants. */
+    /** Notifies the node's services if a new ring changed which group members count as services (participants). */
     void reclassifyParticipants() {
         if (view == null) {
             return;
@@ -135,7 +135,7 @@ final class Group {
         }
     }
 
-    /** Stops delivering to a session. Incomplete messages are dropped with the last session. */
+    /** Stops delivering to a session. Removing the last session also drops all incomplete messages. */
     void removeSession(Session session) {
         sessions.remove(session);
         if (sessions.isEmpty()) {
@@ -143,16 +143,12 @@ final class Group {
         }
     }
 
-    /** Returns the incomplete message of a sender, or null. */
     @Nullable
     Assembly assembly(GroupMember sender) {
         return assemblies.get(sender);
     }
 
-    /**
-     * Starts a new message and drops the sender's incomplete one. Returns null for length 0, which only signals an
-     * abort.
-     */
+    /** Starts reassembling a message, dropping the sender's incomplete one. Length 0 means abort and returns null. */
     @Nullable
     Assembly startAssembly(GroupMember sender, int totalLength, long startedAt) {
         if (totalLength == 0) {
@@ -168,7 +164,10 @@ final class Group {
         assemblies.remove(sender);
     }
 
-    /** Drops all unfinished messages, but keeps those of participants if an observer has exceeded the limit. */
+    /**
+     * Drops all incomplete messages. In an internal group, drops only those of {@code cause}'s kind: services or
+     * clients.
+     */
     void dropAssemblies(GroupMember cause) {
         ParticipantView internal = view;
         assemblies
@@ -182,7 +181,6 @@ final class Group {
                 .getKey();
     }
 
-    /** Returns the size of all incomplete messages. */
     long assembledBytes() {
         long sum = 0;
         for (Assembly assembly : assemblies.values()) {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The groups that have members or local sessions. Use only on the loop. */
+/** The groups that have members or local sessions. Use it on the event loop only. */
 final class GroupTable {
     private final TreeMap<GroupName, Group> groups = new TreeMap<>();
     private final Participants participants = new Participants();
@@ -70,7 +70,6 @@ final class GroupTable {
         new ArrayList<>(groups.values()).forEach(action);
     }
 
-    /** Removes and returns all groups. */
     List<Group> removeAll() {
         List<Group> all = new ArrayList<>(groups.values());
         groups.clear();

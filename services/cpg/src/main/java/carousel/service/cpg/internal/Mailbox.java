@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queues callbacks from the loop for one listener. They run on the listener's executor, in order and one at a time,
- * whatever the executor. The mailbox counts its queued bytes so that a slow listener throttles local senders.
+ * Queues callbacks from the event loop for one listener. They run on the listener's executor, in order and one at a
+ * time. The mailbox counts its queued bytes so that a slow listener throttles local senders.
  */
 final class Mailbox {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
@@ -112,7 +112,7 @@ final class Mailbox {
         return true;
     }
 
-    /** Ends the call that {@link #enter} began. */
+    /** Ends the direct listener call that {@link #enter} began, and runs the calls queued meanwhile. */
     void leave() {
         boolean posted;
         synchronized (this) {

@@ -29,7 +29,7 @@ final class MemberLists {
         return function == CpgMessages.JOINLIST && senderNodeId == SENDER;
     }
 
-    /** Splits the members into as many lists as needed to keep each short. Satellites merge the lists. */
+    /** Splits the members into lists of limited length, which the satellite merges. */
     static List<ByteBuffer> of(GroupName group, List<GroupMember> members) {
         List<ByteBuffer> lists = new ArrayList<>();
         for (int from = 0; from < members.size(); from += MAX_ENTRIES) {

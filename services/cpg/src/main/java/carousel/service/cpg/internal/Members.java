@@ -21,7 +21,7 @@ final class Members {
 
     private int size;
 
-    /** Caches a node that has a member, or 0. Every message checks its sender's node, which is usually the same one. */
+    /** The last node id found to have a member, or 0. Consecutive messages usually come from the same node. */
     private int presentNodeId;
 
     /** Returns a snapshot that does not reflect later changes. */
@@ -75,7 +75,7 @@ final class Members {
         return true;
     }
 
-    /** Adds members with a single copy. None of them may be present already. */
+    /** Adds several members, rebuilding the pages only once. None of them may be present already. */
     void addAll(List<GroupMember> added) {
         long[] all = new long[size + added.size()];
         int count = 0;

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 
 /**
  * Synchronises the groups after a ring change. Every node sends the nodes that it lost (down list) and its processes
- * (join lists). On activation, the groups are updated to match (services reference 2.4). Use only on the loop.
+ * (join lists). On activation, the groups are updated to match (services reference 2.4). Use it on the event loop only.
  */
 final class MembershipSync {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -39,7 +39,7 @@ final class MembershipSync {
     private final TreeSet<Integer> left = new TreeSet<>();
 
     private final Map<GroupName, ListedMembers> joinLists = new TreeMap<>();
-    /** The nodes whose down list of this round declares reserved process ids. */
+    /** The nodes that declared in this synchronisation that they reserve process ids for their own services. */
     private final Set<Integer> reserving = new TreeSet<>();
 
     private boolean downListSent;
@@ -65,7 +65,7 @@ final class MembershipSync {
         return activatedRing;
     }
 
-    /** Forgets all other nodes when the service is attached. */
+    /** Forgets all other nodes when the node starts. */
     void reset() {
         activated = List.of();
         left.clear();
@@ -111,7 +111,7 @@ final class MembershipSync {
         CpgMessages.joinLists(processes).forEach(list -> unsent.add(new JoinList(node, list)));
     }
 
-    /** Reads only the flag: about lost nodes each node acts on its own view (totem-protocol 13). */
+    /** Reads only the down list's reserved-ids flag. Each node determines lost nodes itself (totem-protocol 13). */
     void downListReceived(int node, ByteBuffer message) {
         if (CpgMessages.reservesProcessIds(message)) {
             reserving.add(node);
@@ -142,7 +142,7 @@ final class MembershipSync {
     /** Updates the groups after all nodes have sent their lists. */
     void activate() {
         ServiceContext context = service.context();
-        // A satellite does not get the real lists of the ring. Its parent has already filtered what it receives.
+        // A satellite classifies no nodes: it lacks their down lists, and its parent filters its messages.
         List<Integer> classified = members.contains(service.nodeId()) ? members : List.of();
         groups.participants()
                 .ringActivated(classified, reserving, node -> context == null ? Set.of() : context.servicesOf(node));
@@ -167,8 +167,8 @@ final class MembershipSync {
     }
 
     /**
-     * Removes the members on lost nodes. Satellites are not ring members, so only the join lists show whether they
-     * remain.
+     * Removes the members on nodes that left the ring. Members on satellites are checked against the join lists
+     * instead.
      */
     private void dropLostNodes(Group group) {
         List<Changed> lost = new ArrayList<>();

@@ -6,10 +6,10 @@ import java.util.Arrays;
 
 /**
  * A batch of consecutive messages, so that listeners on other threads are woken once per batch. It is filled on the
- * loop and not modified after it is posted.
+ * event loop and not modified after it is posted.
  */
 final class MessageBatch {
-    /** About the size of one ring frame. */
+    /** The size at which a batch is posted: about one ring frame. */
     private static final int FULL_BYTES = 64 << 10;
 
     private GroupMember[] senders = new GroupMember[4];

@@ -10,7 +10,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Separates the participants of one internal group from its observers. On the loop only. */
+/** Separates the nodes' own services (participants) in an internal group from other members. Event loop only. */
 final class ParticipantView {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
@@ -34,12 +34,12 @@ final class ParticipantView {
         return changes;
     }
 
-    /** Returns whether a local service receives a sender's message, and logs the first one that it does not. */
+    /** Returns whether this node's service receives a sender's messages. Logs the first sender that is ignored. */
     boolean reachesService(GroupMember sender) {
         if (includes(sender)) {
             return true;
         }
-        if (!hasWarned && sender.processId() != 0) { // 0 is a service that addresses the observers
+        if (!hasWarned && sender.processId() != 0) { // process id 0 marks a service's message to clients
             hasWarned = true;
             LOG.warn(
                     "Member {} sends to the internal group {} but is not a service of a Carousel node, so this node's"
@@ -75,7 +75,7 @@ final class ParticipantView {
         return change;
     }
 
-    /** A member that a new ring has only classified differently has no reason of its own. */
+    /** Returns the member's reported change, or one with the default reason if a new ring only reclassified it. */
     private static Changed withReason(GroupMember member, List<Changed> reported, Reason otherwise) {
         return reported.stream()
                 .filter(changed -> changed.member().equals(member))

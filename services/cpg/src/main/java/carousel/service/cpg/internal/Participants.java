@@ -21,10 +21,10 @@ import java.util.function.IntFunction;
  * </ul>
  */
 final class Participants {
-    /** The ids from this one up to the highest positive one are reserved. Real process ids are below 2^22. */
+    /** Process ids from this one up are reserved for the nodes' own services. Real process ids are below 2^22. */
     static final int FIRST_SERVICE_PROCESS_ID = 1 << 30;
 
-    /** A daemon lists only services that synchronise, which cfg does not (S-2). Carousel lists all of its services. */
+    /** Identifies a Carousel node: Corosync omits cfg from its service list, as cfg does not synchronise (rule S-2). */
     private static final int CFG_SERVICE_ID = 1;
 
     private static final int HIGHEST_COROSYNC_SERVICE_ID = 7;
@@ -37,10 +37,10 @@ final class Participants {
     }
 
     /**
-     * Classifies the members of a new ring.
+     * Determines which nodes of a new ring run Carousel, and which of those reserve process ids.
      *
-     * @param flagged the nodes whose down list had the flag
-     * @param servicesOf the service list of a node
+     * @param flagged the nodes whose down list declared reserved process ids
+     * @param servicesOf returns the service ids that a node listed
      */
     void ringActivated(Collection<Integer> ring, Set<Integer> flagged, IntFunction<Set<Integer>> servicesOf) {
         reservingNodes.clear();

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Sends and receives group messages on behalf of this node's satellites. Use only on the loop. */
+/** Sends and receives group messages on behalf of this node's satellites. Use it on the event loop only. */
 final class Relay implements GroupRelay {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
@@ -36,17 +36,17 @@ final class Relay implements GroupRelay {
     private static final class Satellite {
         /** The processes for which a join but no leave was sent. */
         final Set<CpgMessages.GroupProcess> processes = new LinkedHashSet<>();
-        /** The joins that must be delivered before the satellite receives anything. */
+        /** The joins that the ring must deliver before the satellite receives anything. */
         final Set<CpgMessages.GroupProcess> pendingJoins = new HashSet<>();
-        /** The marker that precedes those joins. A join delivered before it was sent by a previous parent. */
+        /** The marker message sent before the pending joins. Joins delivered earlier came from a previous parent. */
         long marker;
 
         boolean isMarkerDelivered;
         /** The leaves that the satellite has requested and that have not been delivered yet. */
         final List<CpgMessages.GroupProcess> pendingLeaves = new ArrayList<>();
         /**
-         * Nonzero while a process rejoins after another node reported it as gone. New messages wait for this marker, to
-         * keep their order.
+         * The marker message that ends a rejoin after another node reported a process as gone, or 0. The satellite's
+         * new messages wait for it, to keep their order.
          */
         long rejoinMarker;
 
@@ -96,10 +96,10 @@ final class Relay implements GroupRelay {
         }
         satellite.pendingJoins.addAll(satellite.processes);
         satellites.put(nodeId, satellite);
-        // The previous parent may have crashed in the middle of a fragmented message. Members then drop the next frame
-        // from this satellite, so the first frame must contain nothing of value.
+        // If the previous parent crashed within a fragmented message, members drop the satellite's next frame. Send a
+        // no-op message for them to drop.
         sender.sendFirst(nodeId, NO_OP_MESSAGE);
-        satellite.marker = sendMarker(); // the change of sender also ends that frame
+        satellite.marker = sendMarker(); // a new sender starts a new frame, isolating the no-op
         satellite.processes.forEach(process -> sender.sendFirst(
                 nodeId, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN)));
         service.wake();
@@ -217,7 +217,7 @@ final class Relay implements GroupRelay {
         }
     }
 
-    // ---- from the service
+    // ---- called by CpgService
 
     /** Dismisses all satellites, because the service is detached or the listener is removed. */
     void dismissAll() {
@@ -229,7 +229,7 @@ final class Relay implements GroupRelay {
         return satellites.isEmpty() ? Map.of() : processes(satellites.keySet());
     }
 
-    /** Forwards a message after it has been applied locally. */
+    /** Forwards a delivered message to the satellites, after this node has applied it. */
     void delivered(int function, int senderNodeId, ByteBuffer message) {
         if (satellites.isEmpty()) {
             return;
@@ -252,7 +252,7 @@ final class Relay implements GroupRelay {
             case CpgMessages.MCAST, CpgMessages.PARTIAL -> {
                 boolean isSentHere = satellite.sent.take(message);
                 if (isSentHere && satellite.rejoinMarker != 0 && !reachesMembers(senderNodeId, function, message)) {
-                    satellite.sent.add(message); // the resent message may be dropped again
+                    satellite.sent.add(message); // keep tracking it: the resent copy may be dropped too
                     resend(senderNodeId, message);
                 }
             }

@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the send results of many messages in one task. A callback of one result may block on another result, so a
- * further task stays submitted while any result is incomplete.
+ * Completes the futures of many sent messages in one task. One future's callback may block on another of them, so the
+ * task resubmits itself as a helper while futures remain.
  */
 final class SendCompletions implements Runnable {
     private final List<? extends Runnable> results;
     private final Executor executor;
     private final AtomicInteger next = new AtomicInteger();
 
-    /** The thread that is submitting the further task. */
+    /** The thread that is currently resubmitting this task. It reveals an executor that runs tasks inline. */
     private volatile @Nullable Thread submitter;
 
     SendCompletions(List<? extends Runnable> results, Executor executor) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/** Sends the joins, leaves and messages of sessions as fast as the ring accepts them. Use only on the loop. */
+/** Sends the joins, leaves and messages of sessions as fast as the ring accepts them. Use it on the event loop only. */
 final class Sender {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
@@ -145,7 +145,7 @@ final class Sender {
         return isAccepted;
     }
 
-    /** Process id 0 is no participant's, so every node treats the message as one among observers. */
+    /** Sends a service's message to the clients in an internal group. Process id 0 makes other services ignore it. */
     private static boolean sendToObservers(ServiceContext ring, Session session, ByteBuffer message) {
         ByteBuffer header = CpgMessages.newMcastHeader();
         CpgMessages.putMcast(header, session.name(), new GroupMember(ring.nodeId(), 0), message.remaining());
@@ -197,7 +197,7 @@ final class Sender {
         }
     }
 
-    /** Sends a leave for each local session when the service is detached, as far as the ring accepts them. */
+    /** Sends a leave for each local session when the service stops. Gives up when the ring's send queue is full. */
     void sendFinalLeaves(ServiceContext ring, List<Session> sessions) {
         boolean isSent = sendPriorityMessages(ring);
         priorityQueue.clear();

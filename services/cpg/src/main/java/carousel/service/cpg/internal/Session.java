@@ -19,9 +19,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** An application's membership in one group. Fields are confined to the loop unless their comment says otherwise. */
+/**
+ * An application's membership in one group. Fields are confined to the event loop unless their comment says otherwise.
+ */
 final class Session implements CpgSession {
-    /** The progress of the session's join and leave. */
     enum State {
         /** The procjoin has not been sent yet. */
         JOINING,
@@ -33,7 +34,6 @@ final class Session implements CpgSession {
         LEAVING,
         /** The procleave has been sent but not delivered. */
         LEAVE_SENT,
-        /** The session has ended. */
         ENDED
     }
 
@@ -85,21 +85,18 @@ final class Session implements CpgSession {
     final GroupListener listener;
     final Mailbox mailbox;
     State state = State.JOINING;
-    /** Why the last offered message was rejected. */
     BlockReason blockReason = BlockReason.NONE;
-    /** The service's count of deliveries at the join. Fragmented messages that began earlier are not delivered. */
+    /** The number of messages delivered before the join. Fragmented messages that began earlier are skipped. */
     long joinedAt;
 
-    /** Filled by any thread. */
     private final ConcurrentLinkedQueue<Pending> pending = new ConcurrentLinkedQueue<>();
 
     /**
-     * The next message to send, already removed from the queue. Only the loop sets it. The thread that clears it owns
-     * it.
+     * The next message to send, already removed from the queue. Only the event loop sets this field. The thread that
+     * clears it must complete the message's future.
      */
     private final AtomicReference<@Nullable Pending> current = new AtomicReference<>();
 
-    /** Changed by any thread. */
     private final AtomicInteger pendingCount = new AtomicInteger();
 
     final CompletableFuture<Void> joined = new CompletableFuture<>();
@@ -107,15 +104,13 @@ final class Session implements CpgSession {
     /** Set once, by any thread, when the application closes the session or the session is evicted. */
     private volatile boolean closed;
 
-    /** The reason that the other members see. Set before {@link #closed}. */
+    /** The leave reason that the other members see. Set before {@link #closed}. */
     private volatile Reason leaveReason = Reason.LEAVE;
 
-    /** Whether the client process has exited. It was told that it had joined, so its join and leave are still sent. */
+    /** Whether the client process has exited. Its join and leave are still sent, since it saw the join succeed. */
     private volatile boolean abandoned;
 
-    /**
-     * Why the session can no longer send. Written by any thread, before {@link #closed} is set or together with ENDED.
-     */
+    /** Why the session can no longer send. Any thread may set it, before {@link #closed} or when the session ends. */
     private volatile @Nullable String endReason;
 
     Session(CpgService service, JoinRequest request, int processId, GroupListener listener, Executor executor) {
@@ -229,7 +224,7 @@ final class Session implements CpgSession {
         Pending request = new Pending(message.slice(), isForObservers);
         pending.add(request);
         service.wake();
-        if (endReason != null) { // ended concurrently, so the loop may never read the queue again
+        if (endReason != null) { // the session ended concurrently, so nothing else will drain the queue
             failQueue();
         }
         return request;
@@ -248,7 +243,7 @@ final class Session implements CpgSession {
         return blockReason == BlockReason.NONE;
     }
 
-    /** Returns whether messages are queued. Call only on the loop. */
+    /** Returns whether messages are queued. Call only on the event loop. */
     boolean isPending() {
         return first() != null;
     }
@@ -272,7 +267,7 @@ final class Session implements CpgSession {
         close("The process " + Integer.toUnsignedString(processId) + " in group " + name + " ended.");
     }
 
-    /** Closes the session with the error message for later calls. */
+    /** Closes the session. Later calls fail with {@code reason} as their error message. */
     void close(String reason) {
         if (!closed) {
             endReason = reason;
@@ -281,7 +276,7 @@ final class Session implements CpgSession {
         }
     }
 
-    /** Returns the next message to send, or null. Call only on the loop. */
+    /** Returns the next message to send, or null. Call only on the event loop. */
     @Nullable
     Pending first() {
         Pending first = current.get();
@@ -301,7 +296,7 @@ final class Session implements CpgSession {
         return waiting;
     }
 
-    /** Fails all queued messages of an ended session. Call on the loop, or while the service is detached. */
+    /** Fails all queued messages of an ended session. Call on the event loop, or while the service is detached. */
     void failPending() {
         Pending first = current.getAndSet(null);
         if (first != null) {

@@ -10,14 +10,17 @@ import org.jspecify.annotations.Nullable;
 final class Backlog {
     static final int MAX_EVENTS = 10_000;
 
-    /** Limits the loss if a receiver that is down accepts a single event by chance. */
+    /**
+     * The most failed events that one successful delivery marks for dropping. It limits the loss if a broken receiver
+     * accepts one event by chance.
+     */
     static final int MAX_OVERTAKEN = 16;
 
     /** A queued event and the results of its attempts. */
     static final class Entry {
         final Notification notification;
 
-        /** Whether the event is about a connection that was opened during a delivery. */
+        /** Whether the event reports a client connection that the receiver itself may have opened. */
         final boolean mayBeFeedback;
 
         /** The attempts that failed while the receiver was reachable. */
@@ -55,7 +58,7 @@ final class Backlog {
         return entries.peekFirst();
     }
 
-    /** Returns the entry after the oldest that has failed least often, the earliest among equals. */
+    /** Returns the entry with the fewest failed attempts, excluding the oldest entry. The earlier one wins a tie. */
     @Nullable
     Entry leastTried() {
         return entries.stream()
@@ -64,7 +67,7 @@ final class Backlog {
                 .orElse(null);
     }
 
-    /** Removes an entry that was delivered, and marks the failed entries before it as overtaken. */
+    /** Removes a delivered entry. Earlier entries that failed are marked, and are dropped if they fail again. */
     void accepted(Entry accepted) {
         entries.stream()
                 .takeWhile(entry -> entry.notification.sequence() < accepted.notification.sequence())
@@ -74,7 +77,7 @@ final class Backlog {
         entries.remove(accepted);
     }
 
-    /** Clears the marks, because an outage explains the earlier failures as well. */
+    /** Clears {@code isOvertaken} on all entries: the receiver is down, which may also explain their failures. */
     void forgetOvertaking() {
         entries.forEach(entry -> entry.isOvertaken = false);
     }

@@ -51,7 +51,7 @@ final class ClusterWatch implements AutoCloseable {
     private boolean isQuorate;
     private boolean isClosed;
 
-    /** Completes when all earlier events are published. Keeps events in order while one waits for a lookup. */
+    /** Completes when all earlier events are published. Keeps events in order while one waits for a DNS lookup. */
     private CompletableFuture<Void> lastPublished = CompletableFuture.completedFuture(null);
 
     /**

@@ -64,7 +64,7 @@ final class CommandReceiver implements Receiver {
                             builder.environment().put("CAROUSEL_" + name.toUpperCase(Locale.ROOT), value.toString()));
             return builder.start();
         } catch (IOException e) {
-            // A setting with arguments is a common mistake, and they may contain a secret.
+            // Hide arguments that were mistakenly put in the command setting: they may contain a secret.
             String reason = String.valueOf(e.getMessage()).replace(program, program.replaceFirst("(?s)\\s.*", " ..."));
             throw new DeliveryException(
                     Kind.UNAVAILABLE, reason + "; command must name an executable file, without arguments");

@@ -20,7 +20,7 @@ final class DbusReceiver implements Receiver {
     private static final String NAME = "org.corosync";
     private static final String PATH = "/org/corosync";
 
-    /** Empty for the system bus. */
+    /** The D-Bus address, or empty for the system bus. */
     private final String address;
 
     private @Nullable DBusConnection connection;
@@ -87,7 +87,7 @@ final class DbusReceiver implements Receiver {
                     ? DBusConnectionBuilder.forSystemBus()
                     : DBusConnectionBuilder.forAddress(address);
             present = builder.withShared(false).build();
-        } catch (DBusException | RuntimeException | LinkageError e) { // the library needs optional modules of the JDK
+        } catch (DBusException | RuntimeException | LinkageError e) { // dbus-java needs optional JDK modules
             throw new DeliveryException(Kind.UNAVAILABLE, "cannot connect to the bus: " + e.getMessage());
         }
         connection = present;
@@ -96,8 +96,8 @@ final class DbusReceiver implements Receiver {
     }
 
     /**
-     * Only listeners that match on the sender need the name. The standard policy of the system bus denies it, but
-     * allows the signals.
+     * Requests the bus name {@code org.corosync} and ignores a denial, which is the system bus's default policy. Only
+     * listeners that match on the sender need the name.
      */
     private static void requestName(DBusConnection bus) {
         try {

@@ -1,13 +1,13 @@
 package carousel.service.notify.internal;
 
 /**
- * An event was not delivered. The message is logged, so it must not contain a secret. There is no cause, because a
- * library's message may contain one.
+ * Thrown when an event was not delivered. The message is logged, so it must not contain a secret. The exception has no
+ * cause, because a library's exception may contain one.
  */
 final class DeliveryException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** What the failure shows about other attempts. */
+    /** The kind of failure, which decides whether the event is retried. */
     enum Kind {
         /** The receiver is not accepting any event at present. */
         UNAVAILABLE,

@@ -17,15 +17,15 @@ import org.slf4j.LoggerFactory;
  * The SNMP v3 counter {@code snmpEngineBoots}. A manager discards traps unless it rises with each start (RFC 3414,
  * 2.2.2), so it is stored in a file.
  *
- * <p>The minutes since 1970 are a lower bound. Version 0.2.0 sent that number, and it keeps the counter rising if the
- * file is lost.
+ * <p>The counter is at least the number of minutes since 1970. Carousel 0.2.0 sent that number, and it keeps the
+ * counter rising if the file is lost.
  */
 final class EngineBoots implements IntSupplier {
     static final String FILE_NAME = "snmp-engine-boots";
 
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
 
-    /** Leaves room below 2^31 - 1, at which managers reject the engine, even if the clock is absurdly wrong. */
+    /** Caps the clock-based minimum, so that a wrong clock cannot reach 2^31 - 1, which SNMP managers reject. */
     private static final long MAX_LOWER_BOUND = 1L << 30;
 
     private final Path file;

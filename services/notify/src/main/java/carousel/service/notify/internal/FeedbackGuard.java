@@ -18,15 +18,15 @@ import java.util.concurrent.TimeUnit;
  * <p>Not thread-safe. Times are values of {@link System#nanoTime}.
  */
 final class FeedbackGuard {
-    /** A connection is reported asynchronously, so it still counts for a delivery that ended this long ago. */
+    /** A connection is reported late, so it is attributed to a delivery that ended up to this long ago. */
     private static final long LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
-    /** Differs from the first, so that a program with a fixed period cannot fit both. */
+    /** The second delivery pause differs from the first, so that a periodic client cannot match both by chance. */
     private static final long SECOND_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
-    /** A tool opens several connections in a row, and the later ones coincide with the delivery of the first. */
+    /** Connections of one process within this time count as one run, because a tool opens several in a row. */
     private static final long SAME_RUN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int PAUSES_FOR_PROOF = 2;

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the loops that {@link FeedbackGuard} cannot prove, such as a receiver that queries the node some time after an
- * event. Each connection causes two events, so the backlog of such a receiver grows although it accepts events. The
- * guard then mutes the program for long enough that the loop dies out.
+ * Breaks feedback loops that {@link FeedbackGuard} cannot detect, such as a receiver that queries the node some time
+ * after an event. Each connection causes two events, so the backlog of such a receiver grows although it accepts
+ * events. The guard then drops the program's events for long enough that the feedback stops.
  *
  * <p>Not thread-safe. Times are values of {@link System#nanoTime}.
  */
@@ -15,10 +15,10 @@ final class FloodGuard {
     static final int MAX_QUEUED_EVENTS = 100;
     static final long MUTE_SECONDS = 30;
 
-    /** A receiver that has accepted nothing for this long is down or hangs, and its backlog proves no loop. */
+    /** A receiver that accepts nothing for this long is down or hung, so its backlog does not indicate feedback. */
     private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** By program: the events that were queued while the receiver was active, less the events that it has accepted. */
+    /** For each client program, how many of its events were queued for a working receiver and not yet accepted. */
     private final Map<String, Integer> queued = new HashMap<>();
 
     private final Map<String, Long> mutedSinceNanos = new HashMap<>();
@@ -30,7 +30,7 @@ final class FloodGuard {
         return mutedSinceNanos.containsKey(program);
     }
 
-    /** Counts an event of a program, and returns whether that mutes the program. */
+    /** Counts a client program's event. Returns true if it has too many queued, so that its events are now dropped. */
     boolean mutesAfter(String program, long nowNanos) {
         if (!hasAccepted || nowNanos - acceptedNanos > ACTIVE_NANOS) {
             queued.clear();

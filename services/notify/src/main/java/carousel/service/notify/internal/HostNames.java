@@ -52,7 +52,6 @@ final class HostNames {
         return lastKnown.getOrDefault(address, address);
     }
 
-    /** Queries the resolver of the system. */
     static String reverseLookup(String address) {
         try {
             InetAddress parsed = InetAddress.getAllByName(address)[0];

@@ -157,22 +157,23 @@ final class Outbox implements AutoCloseable {
         throw new InterruptedException(); // a library may have swallowed the interrupt
     }
 
-    /** Returns whether it had to wait, in which case the backlog may have changed. */
+    /** Waits while {@link FeedbackGuard} pauses deliveries. Returns true if it waited; the backlog may have changed. */
     private synchronized boolean awaitFeedbackPause() throws InterruptedException {
         long pauseNanos = feedback.remainingPauseNanos(System.nanoTime());
         NANOSECONDS.timedWait(this, pauseNanos);
         return pauseNanos > 0;
     }
 
-    /** After a drop the time in the queue counts too, or the delays of several bad events would add up. */
+    /**
+     * Returns whether an event has been failing long enough that later events may be tried first. Once an event has
+     * been dropped, time in the queue counts too, so that the delays of several bad events do not add up.
+     */
     private synchronized boolean mayBeOvertaken(Entry entry) {
         long sinceNanos = hasDroppedSinceIdle ? entry.notification.queuedNanos() : entry.firstFailureNanos;
         return System.nanoTime() - sinceNanos >= MILLISECONDS.toNanos(timing.exclusiveMillis());
     }
 
-    /**
-     * Offers the events that were never tried, or else a single one, so that a receiver that is down gets few requests.
-     */
+    /** Tries events after the failing one: the untried ones, or else just one, to spare a receiver that is down. */
     private Result offerLaterEvents() throws InterruptedException {
         Result result = Result.FAILED;
         for (int count = 0; count < MAX_LATER_EVENTS_PER_RETRY && result == Result.FAILED; count++) {
@@ -187,7 +188,7 @@ final class Outbox implements AutoCloseable {
 
     private synchronized @Nullable Entry awaitLeastTried() throws InterruptedException {
         while (awaitFeedbackPause()) {
-            // A new event ends the wait, but not the pause.
+            // A new event wakes this thread early, so wait again until the pause is over.
         }
         return isClosed ? null : backlog.leastTried();
     }

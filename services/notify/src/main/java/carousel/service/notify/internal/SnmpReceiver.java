@@ -72,7 +72,7 @@ final class SnmpReceiver implements Receiver {
         this.settings = settings;
         this.engineId = engineId(local.name());
         this.engineBoots = engineBoots;
-        // For informs the manager's own engine id counts, and it is discovered (RFC 3414, 1.5.1 and 4).
+        // Informs use the manager's engine id, which is discovered, so ours is not logged (RFC 3414, 1.5.1 and 4).
         if (settings.user() != null && !settings.isInform()) {
             LOG.info("SNMP version 3: the engine's id is 0x{}", HexFormat.of().formatHex(engineId));
         }
@@ -165,7 +165,7 @@ final class SnmpReceiver implements Receiver {
             target.setVersion(SnmpConstants.version3);
         }
         target.setTimeout(RESPONSE_TIMEOUT_MILLIS);
-        target.setRetries(0); // the outbox tries again
+        target.setRetries(0); // Outbox does the retries
         return target;
     }
 

@@ -25,7 +25,6 @@ final class SnmpTrap {
 
     private SnmpTrap() {}
 
-    /** Fills a message with an event. */
     static void fill(PDU pdu, ClusterEvent event, long upNanos) {
         pdu.add(new VariableBinding(SnmpConstants.sysUpTime, new TimeTicks(upNanos / NANOS_PER_TICK & 0xffff_ffffL)));
         if (event instanceof ClusterEvent.Member member) {

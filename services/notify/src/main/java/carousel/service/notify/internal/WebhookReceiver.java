@@ -38,14 +38,14 @@ final class WebhookReceiver implements Receiver {
     private static final int REQUEST_TIMEOUT = 408;
     private static final int TOO_MANY_REQUESTS = 429;
 
-    /** Any part of it may be a secret, so no message contains it. */
+    /** The webhook URL. Any part of it may be a secret, so it never appears in a message. */
     private final URI address;
 
     private final @Nullable String credentials;
     private final String secret;
     private @Nullable HttpClient client;
 
-    /** @param secret empty for none */
+    /** @param secret the key that signs each request, or empty for no signature */
     WebhookReceiver(URI address, String secret) {
         String userInfo = address.getRawUserInfo();
         this.address = userInfo == null
@@ -93,7 +93,7 @@ final class WebhookReceiver implements Receiver {
         return request.build();
     }
 
-    /** Creates the client at the first event. That takes long, and events would be missed while the bundle starts. */
+    /** Creates the HTTP client on first use. Creation is slow, so doing it at bundle start would miss events. */
     private HttpClient client() {
         if (client == null) {
             client = HttpClient.newBuilder()
@@ -104,7 +104,7 @@ final class WebhookReceiver implements Receiver {
         return client;
     }
 
-    /** Returns the status. The body is not read, because the timeout does not cover it. */
+    /** Posts a request and returns the HTTP status. The body is not read, because the timeout does not cover it. */
     private int post(HttpRequest request) throws DeliveryException, InterruptedException {
         try {
             HttpResponse<InputStream> response = client().send(request, HttpResponse.BodyHandlers.ofInputStream());

@@ -62,7 +62,9 @@ final class Listeners<L> {
         }
     }
 
-    /** Gives an expected listener the current state and subscribes it to changes. Does nothing if it was removed. */
+    /**
+     * Gives a listener registered by {@link #expect} its initial state and starts its events, unless it was removed.
+     */
     synchronized void begin(L listener, Consumer<? super L> first) {
         CallQueue queue = queues.get(listener);
         if (queue != null && !queue.begun) {

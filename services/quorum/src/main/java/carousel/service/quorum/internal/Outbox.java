@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Queues messages that the ring has not accepted yet. Use only on the loop. */
+/** Queues messages that the ring has not accepted yet. Use it on the event loop only. */
 final class Outbox {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
@@ -15,7 +15,6 @@ final class Outbox {
 
     private final Queue<ByteBuffer> queue = new ArrayDeque<>();
 
-    /** Returns whether clients should wait before making more requests. */
     boolean isFull() {
         return queue.size() >= MAX_QUEUED;
     }

@@ -46,18 +46,18 @@ final class Partition {
         return previous.size() - members.size();
     }
 
-    /** Records the members with known votes while this partition is quorate. They decide a later even split. */
+    /** Records the lowest and highest member id while quorate. The tie breaker uses them in a later even split. */
     void quorate(Collection<Integer> counted) {
         lowestOfQuorate = counted.stream().mapToInt(Integer::intValue).min().orElse(NONE);
         highestOfQuorate = counted.stream().mapToInt(Integer::intValue).max().orElse(NONE);
     }
 
-    /** Returns 0 if this node has never been quorate. */
+    /** Returns the lowest node id of the last quorate partition, or 0 if this node has never been quorate. */
     int lowestOfQuorate() {
         return lowestOfQuorate;
     }
 
-    /** Returns 0 if this node has never been quorate. */
+    /** Returns the highest node id of the last quorate partition, or 0 if this node has never been quorate. */
     int highestOfQuorate() {
         return highestOfQuorate;
     }

@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes {@link Quorum} and {@link Votequorum}, tracks their whiteboard listeners, and registers cluster services 3
- * and 5 with the engine.
+ * Publishes the {@link Quorum} (id 3) and {@link Votequorum} (id 5) services, and notifies the listeners that are
+ * registered as OSGi services.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,

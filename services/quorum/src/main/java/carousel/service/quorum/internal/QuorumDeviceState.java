@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of this node's quorum device: its name, whether it is alive, and its vote (services reference 4.5). Use
- * only on the loop.
+ * The state of this node's quorum device: its name, whether it is alive, and its vote (services reference 4.5). Use it
+ * on the event loop only.
  */
 final class QuorumDeviceState {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
@@ -58,7 +58,6 @@ final class QuorumDeviceState {
         pollTimeout = timers.newTimer(this::pollTimedOut);
     }
 
-    /** Creates timers on the loop. */
     interface LoopTimerFactory {
         LoopTimer newTimer(Runnable task);
     }
@@ -115,7 +114,7 @@ final class QuorumDeviceState {
         pollTimeout.cancel();
         isPollAwaited = false;
         setFlags(count.own().flags
-                & ~VoterFlags.DEVICE); // must be sent first: Corosync drops the name only when no node has the device
+                & ~VoterFlags.DEVICE); // send this first: Corosync keeps the name while any node has the device
         cluster.send(VoteMessages.deviceRegistration(false, oldName));
     }
 
@@ -194,7 +193,6 @@ final class QuorumDeviceState {
 
     // ---- messages from the ring
 
-    /** Handles a node's registration or unregistration of its device. */
     void registrationReceived(boolean registers, String device, boolean isOwn, int senderNodeId) {
         LOG.debug(
                 "Received qdevice op {} req from node {} [{}]",
@@ -216,7 +214,7 @@ final class QuorumDeviceState {
     private void registered(String device) {
         CompletableFuture<@Nullable Void> result = registration;
         if (result == null) {
-            return; // the name is repeated in each synchronisation
+            return; // every synchronisation repeats the registration message
         }
         registration = null;
         if (!name.isEmpty() && !name.equals(device)) {
@@ -235,7 +233,6 @@ final class QuorumDeviceState {
         }
     }
 
-    /** Handles the renaming of the device. */
     void renameReceived(String oldName, String newName, int senderNodeId) {
         LOG.debug(
                 "Received qdevice name change req from node {} [from: {} to: {}]",

@@ -6,7 +6,7 @@ import carousel.api.config.SectionValidator;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reports for {@code carousel check} which options of the section {@code quorum} votequorum disables because they conflict. */
+/** Reports conflicting {@code quorum} options, which votequorum would disable, for {@code carousel check}. */
 public final class QuorumValidator implements SectionValidator {
     @Override
     public List<String> validate(ClusterConfiguration configuration) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the highest expected votes that this node has seen, in the file {@code ev_tracking} in the state directory.
  * The format is Corosync's: an unsigned 32-bit number in native byte order (votequorum(5)). Corosync 3.1.7 never writes
- * the file. This class writes it outside the loop.
+ * the file. This class writes it outside the event loop.
  */
 final class TrackingFile {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");

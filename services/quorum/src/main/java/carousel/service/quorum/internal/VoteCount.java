@@ -59,17 +59,14 @@ final class VoteCount {
     private long quorum;
     private boolean quorate;
     private boolean waitsForAll;
-    /** Whether {@link #waitsForAll} has ever applied, and is therefore published. */
+    /** Whether {@code wait_for_all} has ever applied. Only then is {@code wait_for_all_status} published. */
     private boolean hasWaitStatus;
 
-    /** The local device's latest request for master wins; initially false. */
+    /** Whether the local quorum device has enabled {@code master_wins}. */
     private boolean masterWins;
 
     private long trackingBarrier;
-    /**
-     * The expected votes last set by the file or an administrator. Clean leaves never lower the expected votes below
-     * this.
-     */
+    /** The expected votes last set by corosync.conf or an administrator. Downscaling never goes below this. */
     private long barrier;
 
     /**
@@ -98,8 +95,8 @@ final class VoteCount {
         }
         own.votes = votes.own();
         if (rules.start().allowDownscale()) {
-            // The configured value is only the minimum for clean leaves. A reload must not lower the expected votes,
-            // because this node may be in a minority partition.
+            // The configured expected votes only limit downscaling. A reload must not lower the current value, because
+            // this node may be in a minority partition.
             own.expectedVotes = Math.max(votes.expected(), own.expectedVotes);
             barrier = votes.expected();
         } else {
@@ -112,8 +109,8 @@ final class VoteCount {
     }
 
     /**
-     * Returns the lower limit of the expected votes. As in Corosync, it is the tracked maximum, unless {@code
-     * allow_downscale} is set.
+     * Returns the minimum expected votes: as in Corosync, the highest value ever seen if {@code
+     * expected_votes_tracking} is on and {@code allow_downscale} is off, otherwise 0.
      */
     private long leastExpected() {
         return rules.start().tracking() && !rules.start().allowDownscale() ? trackingBarrier : 0;
@@ -143,16 +140,14 @@ final class VoteCount {
         return isLastManStanding() && (enough || half);
     }
 
-    /**
-     * Lowers the expected votes to those of the remaining members, if they are still quorate at the end of the window.
-     */
+    /** Lowers the expected votes to the members' votes if they are still quorate after the last man standing window. */
     void lastManStandingWindowElapsed() {
         if (quorate && isLastManStanding()) {
             recalculate(Reason.LEFT);
         }
     }
 
-    /** Handles a node's report. This node knows its own votes, but recounts only when its own report is delivered. */
+    /** Handles a node's report of its votes and flags. This node's own report only triggers a recount. */
     void nodeInfo(int nodeId, long votes, long expectedVotes, int flags) {
         if (nodeId == own.nodeId) {
             checkLastManStanding(own);
@@ -165,7 +160,7 @@ final class VoteCount {
         voter.votes = votes;
         voter.flags = flags;
         if (!voter.has(VoterFlags.EXTRA_INFORMATION)) {
-            voter.clearExtraInformation(); // or it would reappear with the flag, before the new information arrives
+            voter.clearExtraInformation(); // or stale data would reappear when the flag is next set
         }
         boolean isLeaving = voter.has(VoterFlags.LEAVING);
         voter.state = isLeaving ? NodeVotes.State.LEAVING : NodeVotes.State.MEMBER;
@@ -197,7 +192,6 @@ final class VoteCount {
         recalculate(Reason.NODE_INFO);
     }
 
-    /** Records that a node's device has unregistered. */
     void deviceUnregistered(int nodeId) {
         Voter voter = voters.get(nodeId);
         if (voter != null) {
@@ -232,7 +226,7 @@ final class VoteCount {
         recalculate(Reason.RECONFIGURED);
     }
 
-    /** Sets a node's votes, or with node 0 the device's. */
+    /** Sets a node's votes. Node id 0 means the quorum device. */
     void setVotes(int nodeId, long votes) {
         Voter voter = voters.get(nodeId);
         if (nodeId == 0) {
@@ -255,7 +249,7 @@ final class VoteCount {
         own.flags = (own.flags & ~VoterFlags.DEVICE) | (deviceFlags & VoterFlags.DEVICE);
     }
 
-    /** Sets whether the vote of any member's device alone makes this node quorate. */
+    /** Sets {@code master_wins}: whether this node is quorate whenever the quorum device votes for any member. */
     void setMasterWins(boolean wins) {
         masterWins = wins;
     }
@@ -378,7 +372,7 @@ final class VoteCount {
 
     // ---- validation of requests
 
-    /** Returns whether the expected votes cover the present votes and keep a quorate cluster quorate. */
+    /** Returns whether the new expected votes are at least the present votes and keep a quorate cluster quorate. */
     boolean isValidExpectedVotes(long expectedVotes) {
         long total = totalVotes();
         return expectedVotes >= total && (!quorate || requiredVotes(expectedVotes) <= total);

@@ -26,10 +26,9 @@ final class VoteMessages {
     static final int QDEVICE_REG = 2;
     static final int QDEVICE_RECONFIGURE = 3;
     static final int EXTRA_INFORMATION = 4;
-    /** How many functions have counters ({@code runtime.services.*}). Daemons up to 3.1.10 have none for message 4. */
+    /** The number of message types with {@code runtime.services.*} counters. Corosync up to 3.1.10 lacks type 4. */
     static final int FUNCTIONS = 5;
 
-    /** The maximum size of extra information. */
     static final int MAX_EXTRA_BYTES = 4096;
 
     /** The {@link #param} that sets the expected votes. */
@@ -67,7 +66,7 @@ final class VoteMessages {
         return RequestHeader.message(SERVICE_ID, function, length);
     }
 
-    /** Builds a node's report of its own votes, or with node id 0 of its device's votes. */
+    /** Builds a node's report of its votes. Node id 0 reports the votes of its quorum device. */
     static ByteBuffer nodeInfo(int nodeId, long votes, long expectedVotes, int flags) {
         return message(NODEINFO)
                 .putInt(NODEID_OFFSET, nodeId)

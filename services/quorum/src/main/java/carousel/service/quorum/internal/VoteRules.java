@@ -119,7 +119,7 @@ record VoteRules(
         Long explicit = quorum.expectedVotes();
         QuorumConfiguration.Device device = quorum.device();
         if (device == null || device.votes() != null) {
-            // Explicit device votes are added to the expected votes when they are first reported.
+            // Configured device votes are not added here: the first recount adds them to the expected votes.
             return new Votes(
                     own, explicit == null ? capped(sum) : explicit, device == null ? Long.valueOf(0) : device.votes());
         }

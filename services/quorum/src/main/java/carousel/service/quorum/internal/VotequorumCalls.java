@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the votequorum calls of applications on the loop (services reference 4.5 and 4.6). Thread-safe. */
+/** Runs the votequorum calls of applications on the event loop (services reference 4.5 and 4.6). Thread-safe. */
 final class VotequorumCalls implements QuorumDevice {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
     /** The error message while the service is detached. */
@@ -42,7 +42,7 @@ final class VotequorumCalls implements QuorumDevice {
         this.listeners = listeners;
     }
 
-    /** Runs a query on the loop. A {@link CorosyncException} from it fails the future. */
+    /** Runs a query on the event loop. A {@link CorosyncException} from it fails the future. */
     private <T> CompletableFuture<T> query(Function<VotequorumService.Session, T> query) {
         return calls.call((ring, result) -> {
             VotequorumService.Session session = service.session();
@@ -229,8 +229,8 @@ final class VotequorumCalls implements QuorumDevice {
     // ---- listeners
 
     /**
-     * Adds a listener. Its initial state is read on the loop, which also reports changes, so no event is missed or
-     * repeated.
+     * Adds a listener. Its initial state is read on the event loop, which also reports changes, so no event is missed
+     * or repeated.
      */
     void addListener(VotequorumListener listener) {
         listeners.expect(listener);

@@ -16,9 +16,9 @@ final class VotequorumKeys {
 
     /** Guarded by this. */
     private @Nullable Icmap map;
-    /** Guarded by this; empty while votes are not counted. */
+    /** The keys currently published; empty while votequorum is not running. Guarded by this. */
     private Map<String, CmapValue> published = Map.of();
-    /** On the loop only. */
+    /** Whether the configuration has been reloaded. Event loop only. */
     private boolean reloaded;
 
     synchronized void bind(Icmap newMap) {

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service 5: exchanges votes between nodes and reports the results to listeners. Use only on the loop. Listeners are
- * called on other threads.
+ * The votequorum service (id 5): exchanges votes between nodes and reports the results to listeners. Use it on the
+ * event loop only. Listeners are called on other threads.
  */
 final class VotequorumService implements ClusterService, VoteCount.Observer, QuorumDeviceState.Cluster {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
@@ -72,7 +72,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         this.tracking = tracking;
     }
 
-    /** Returns null while the service is detached. */
+    /** Returns the current vote state, or null while the node is not running. */
     @Nullable
     Session session() {
         return session;
@@ -82,7 +82,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         return outbox;
     }
 
-    // ---- the engine's calls
+    // ---- called by the engine
 
     @Override
     public int id() {
@@ -205,7 +205,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         }
     }
 
-    /** Attaches information to this node. An empty array removes it. */
+    /** Sets and multicasts this node's extra information, opaque data from a client. An empty array removes it. */
     @Override
     public void setExtraInformation(byte[] information) {
         Session running = session;
@@ -364,7 +364,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         }
     }
 
-    // ---- callbacks of the count and the device
+    // ---- called by VoteCount and QuorumDeviceState
 
     @Override
     public void quorumChanged() {

@@ -45,7 +45,6 @@ final class Voter {
         return new Values(state, votes, expectedVotes, flags);
     }
 
-    /** The values of a node at one moment. */
     record Values(NodeVotes.State state, long votes, long expectedVotes, int flags) {}
 
     NodeVotes snapshot() {

@@ -6,7 +6,7 @@ import carousel.api.quorum.NodeVotes.DeviceFlags;
 final class VoterFlags {
     /** The node's partition is quorate. */
     static final int QUORATE = 1;
-    /** The node is leaving cleanly and takes its votes with it. */
+    /** The node is leaving cleanly, so the others lower their expected votes ({@code allow_downscale}). */
     static final int LEAVING = 2;
     /** The node is waiting for all nodes to join. */
     static final int WAIT_FOR_ALL_STATUS = 4;
@@ -18,7 +18,7 @@ final class VoterFlags {
     static final int DEVICE_ALIVE = 32;
     /** The device votes for the node. */
     static final int DEVICE_CASTS_VOTE = 64;
-    /** The device's vote alone decides. */
+    /** The quorum device's vote alone makes a partition quorate ({@code master_wins}). */
     static final int DEVICE_MASTER_WINS = 128;
 
     /** The node has sent extra information. */

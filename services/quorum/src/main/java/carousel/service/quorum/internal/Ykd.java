@@ -124,7 +124,7 @@ final class Ykd {
         List<Session> ambiguous = new ArrayList<>(own.ambiguous());
         ambiguous.removeIf(session -> session.id() <= last);
         if (ambiguous.size() == YkdMessages.MAX_ENTRIES) {
-            ambiguous.remove(0); // the message is full; the newest sessions are the strictest
+            ambiguous.remove(0); // drop the oldest to fit the message; newer sessions are stricter
         }
         ambiguous.add(new Session(members, next));
         own = new YkdState(own.lastPrimary(), ambiguous, next);

@@ -13,7 +13,7 @@ import java.util.Set;
 record YkdState(Session lastPrimary, List<Session> ambiguous, int sessionId) {
     static final YkdState INITIAL = new YkdState(new Session(Set.of(), 0), List.of(), 0);
 
-    /** An attempted component. Later attempts have higher ids. */
+    /** An attempt to form a primary component (a quorate partition). Later attempts have higher ids. */
     record Session(Set<Integer> members, int id) {
         /**
          * Returns whether the nodes may form the next component, which requires at least half of this one's members. As

@@ -26,7 +26,7 @@ public sealed interface Call {
      */
     record Track(int track, CmapMap map, String key, boolean isPrefix, int kinds) implements Call {}
 
-    /** Closes a track. */
+    /** Closes the cmap subscription with this id. */
     record Untrack(int track) implements Call {}
 
     /** Calls {@link carousel.api.quorum.Votequorum#info}. */

@@ -58,7 +58,7 @@ public record CertificateExpiry(String certificate, Instant notAfter) {
         return hasPassed(now.plus(WARNING_PERIOD));
     }
 
-    /** Returns a clause that states the expiry and the remedy. */
+    /** Returns text for a log message: when the certificate expires, and how to replace it. */
     public String describe(Instant now) {
         return "the certificate " + certificate + (hasPassed(now) ? " expired at " : " expires at ") + notAfter
                 + "; replace it and reload the configuration";

@@ -34,8 +34,8 @@ final class Certificates {
     private static final int MAX_FILE_BYTES = 1 << 20;
 
     /**
-     * The JDK issues no session tickets for a timeout above seven days. A resumed session would skip the check of the
-     * peer's certificate.
+     * Disables TLS session resumption, which would skip the check of the peer's certificate. The JDK issues no session
+     * tickets for a timeout above seven days.
      */
     private static final long NO_RESUMPTION_TIMEOUT_SECONDS = TimeUnit.DAYS.toSeconds(8);
 
@@ -88,7 +88,9 @@ final class Certificates {
         return new ByteArrayInputStream(content);
     }
 
-    /** Ignores all text outside the certificates, as Netty does: the file may also hold the private key. */
+    /**
+     * Returns the expiry of each certificate in a PEM file. Like Netty, ignores other content such as a private key.
+     */
     private static List<CertificateExpiry> expiries(byte[] pem, @Nullable String file) throws CertificateException {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<CertificateExpiry> expiries = new ArrayList<>();

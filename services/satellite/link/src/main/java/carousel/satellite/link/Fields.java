@@ -32,10 +32,7 @@ final class Fields {
         return bytes;
     }
 
-    /**
-     * Reads an element count, and checks that so many elements of at least {@code leastBytes} fit in the remaining
-     * bytes.
-     */
+    /** Reads an element count, and checks that so many elements of {@code minBytes} fit in the remaining bytes. */
     static int count(ByteBuf in, int minBytes) {
         int count = in.readInt();
         if (count < 0 || count > in.readableBytes() / minBytes) {

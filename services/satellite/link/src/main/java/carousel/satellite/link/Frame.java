@@ -45,7 +45,7 @@ public sealed interface Frame {
             List<Integer> members)
             implements Frame {}
 
-    /** Marks a standby connection, which the caller keeps open in case the satellite's parent fails. */
+    /** Marks a standby connection, which another ring node keeps open in case the satellite's parent fails. */
     record Standby() implements Frame {}
 
     /** The satellite's response to {@link ParentHello}. */

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * messages keep their ring format.
  */
 public final class FrameCodec {
-    /** The size of the length field. */
     static final int LENGTH_BYTES = 4;
 
     private static final int PARENT_HELLO = 1;

@@ -57,10 +57,10 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** The capacity of a TLS record. Larger writes are no more efficient. */
     public static final int RECORD_BYTES = 16 << 10;
 
-    /** Enough for a few short messages. */
+    /** The initial size of the send buffer: enough for a few short messages. */
     private static final int INITIAL_QUEUE_BYTES = 1024;
 
-    /** The ring's longest message plus the frame's fields. */
+    /** The maximum frame size: the ring's longest message plus the frame's fields. */
     private static final int MAX_FRAME_BYTES = Totem.MAX_MESSAGE_BYTES + 1024;
 
     /** A keepalive is sent after this time without any other frame. */
@@ -69,10 +69,10 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** The connection is closed after this time without input. */
     private static final long IDLE_TIMEOUT_MILLIS = 5000;
 
-    /** Both intervals are multiplied by this for a standby connection, on which nothing depends yet. */
+    /** An idle standby connection multiplies the keepalive interval and the idle timeout by this. */
     private static final int STANDBY_FACTOR = 15;
 
-    /** The wall clock can be set, so one long timer could miss the expiry of a certificate. */
+    /** Certificate expiry is rechecked at least this often, because the wall clock can jump. */
     private static final long MAX_EXPIRY_CHECK_INTERVAL_MILLIS = 60_000;
 
     private final Listener listener;
@@ -279,7 +279,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
             }
         } else if (event instanceof IdleStateEvent idle) {
             if (reason != null) {
-                Futures.ignore(channel.close()); // the peer is not reading the rejection
+                Futures.ignore(channel.close()); // the peer has not read the rejection frame, so stop waiting
             } else if (idle.state() != IdleState.READER_IDLE) {
                 send(new Frame.Ping());
             } else if (wasReadingPaused) {
@@ -303,7 +303,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** TLS checks certificates only in the handshake, but a connection can last for months. */
+    /** Closes the connection when a certificate expires. TLS itself checks expiry only during the handshake. */
     private void checkExpiry() {
         CertificateExpiry first = expiry;
         if (first == null || reason != null) {

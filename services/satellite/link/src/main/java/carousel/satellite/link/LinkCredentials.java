@@ -15,10 +15,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node's cluster key, join secret or certificates in step with its configuration, and warns about certificates
- * that expire. To be used on the loop only. Files are read on another thread, because a disk can stall.
+ * that expire. To be used on the event loop only. Files are read on another thread, because a disk can stall.
  */
 public final class LinkCredentials {
-    /** Receives the outcome of {@link LinkCredentials#load} on the loop, unless the credentials stay as they are. */
+    /** Receives the result of {@link LinkCredentials#load} on the event loop, unless the credentials are unchanged. */
     public interface Listener {
         /** Reports the first credentials, or different ones. Connections made with earlier ones must be closed. */
         void changed(LinkSecurity security);
@@ -38,7 +38,7 @@ public final class LinkCredentials {
 
     private @Nullable LinkSecurity current;
 
-    /** The newest configuration that arrived during a read. */
+    /** The newest configuration that arrived while credential files were being read. It is loaded next. */
     private @Nullable ClusterConfiguration pending;
 
     private boolean isReading;
@@ -141,7 +141,7 @@ public final class LinkCredentials {
         expiryCheck.start(CertificateExpiry.WARNING_INTERVAL.toNanos());
     }
 
-    /** Stops the warnings and discards the result of a read in progress. */
+    /** Stops the certificate expiry warnings and discards the result of a load in progress. */
     public void close() {
         isClosed = true;
         expiryCheck.cancel();

@@ -7,8 +7,8 @@ import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 
 /**
- * Explains an exception of a connection. A peer is said to have a wrong key only if a check of the key failed: a
- * handshake also fails when the peer is slow, or no longer needs the connection.
+ * The reason why a connection failed. Only a failed check of a key or certificate counts as an authentication failure,
+ * because a handshake also fails when the peer is slow or no longer needs the connection.
  *
  * @param reason a clause for log messages
  * @param isAuthentication whether one end rejected the other's key or certificate
@@ -17,7 +17,7 @@ public record LinkFailure(String reason, boolean isAuthentication) {
     private static final String REMEDY =
             "; give both nodes the same cluster key or join secret, or valid certificates of one authority";
 
-    /** Explains the exception. */
+    /** Derives the reason from a connection's exception. */
     public static LinkFailure of(Throwable failure) {
         Throwable innermost = failure;
         boolean isPeerRejected = false;
@@ -27,7 +27,7 @@ public record LinkFailure(String reason, boolean isAuthentication) {
         }
         String message = innermost.getMessage();
         String detail = message == null ? innermost.getClass().getSimpleName() : PeerText.printable(message);
-        // The JDK has no exception types for these two cases.
+        // The JDK has no exception type for certificate alerts, so check the message text.
         boolean isAboutCertificate = innermost instanceof SSLException && detail.contains("certificate");
         if (isAboutCertificate && detail.contains("fatal alert")) {
             return new LinkFailure("it rejected this node's key or certificate (" + detail + ")" + REMEDY, true);

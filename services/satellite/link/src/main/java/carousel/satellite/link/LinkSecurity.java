@@ -46,7 +46,8 @@ public final class LinkSecurity {
     private final List<CertificateExpiry> expiries;
 
     /**
-     * Derives the credentials from the cluster key. It generates a key pair, so it must not be called on the loop.
+     * Derives the credentials from the cluster key. It generates a key pair, so it must not be called on the event
+     * loop.
      *
      * @param clusterKey the content of the cluster's authkey
      */
@@ -79,7 +80,7 @@ public final class LinkSecurity {
 
     /**
      * Uses the certificates or the join secret that the configuration names, or else the cluster key, even if the ring
-     * is unencrypted. Reads files, so it must not be called on the loop.
+     * is unencrypted. Reads files, so it must not be called on the event loop.
      */
     public static LinkSecurity of(ClusterConfiguration configuration, Role role)
             throws IOException, GeneralSecurityException {
@@ -101,7 +102,7 @@ public final class LinkSecurity {
         return usesClusterKey;
     }
 
-    /** Returns whether both were made from the same key, secret or certificates. */
+    /** Returns whether {@code other} was made from the same key, secret or certificates. */
     boolean hasSameCredentials(LinkSecurity other) {
         return usesClusterKey == other.usesClusterKey && MessageDigest.isEqual(fingerprint, other.fingerprint);
     }

@@ -10,10 +10,10 @@ import java.util.List;
  * @param prefixes the empty prefix stands for all keys
  */
 public record ReadablePrefixes(List<String> prefixes) {
-    /** The key in which the parent publishes them. */
+    /** The cmap key in which the parent publishes the readable prefixes. */
     public static final String KEY = "runtime.satellite.cmap_read";
 
-    /** All keys. */
+    /** Allows a satellite to read all keys. */
     public static final ReadablePrefixes ALL = new ReadablePrefixes(List.of(""));
 
     private static final String WILDCARD = "*";
@@ -24,7 +24,7 @@ public record ReadablePrefixes(List<String> prefixes) {
         return text.equals(WILDCARD) ? ALL : new ReadablePrefixes(List.of(text.split(" ", -1)));
     }
 
-    /** Returns the value of {@link #KEY}. */
+    /** Formats the prefixes as the value of {@link #KEY}. */
     public String format() {
         return prefixes.contains("") ? WILDCARD : String.join(" ", prefixes);
     }
@@ -34,7 +34,7 @@ public record ReadablePrefixes(List<String> prefixes) {
         return prefixes.stream().anyMatch(key::startsWith);
     }
 
-    /** Returns whether any key of the map that starts with the prefix is included. */
+    /** Returns whether the satellite may read any key that starts with the prefix. */
     public boolean includesPartOf(CmapMap map, String prefix) {
         String narrowed = map == CmapMap.STATS && STATISTICS.startsWith(prefix) ? STATISTICS : prefix;
         return includes(narrowed) || prefixes.stream().anyMatch(readable -> readable.startsWith(narrowed));

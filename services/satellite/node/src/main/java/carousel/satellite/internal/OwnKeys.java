@@ -18,9 +18,8 @@ final class OwnKeys {
     private static final String THIS_NODE = "runtime.votequorum.this_node_id";
 
     /**
-     * {@code corosync-cfgtool -s} iterates over the nodelist, and takes its first node for the local one unless it finds
-     * the local id. The position is far from those of the ring's nodes, so that clients that count positions from 0, as
-     * Pacemaker does, do not take the satellite for a node of the ring.
+     * A nodelist entry for the satellite; without it, {@code corosync-cfgtool -s} takes the first node for the local
+     * one. The index is high, so that clients that count from 0, such as Pacemaker, do not see it as a ring node.
      */
     private static final String NODELIST_ENTRY = "nodelist.node.65535.nodeid";
 
@@ -34,7 +33,7 @@ final class OwnKeys {
 
     private OwnKeys() {}
 
-    /** Returns whether the parent's value of this key is hidden, even while the satellite has none. */
+    /** Returns whether the satellite answers for this key itself. The parent's value is then never shown. */
     static boolean isOwn(String key) {
         return key.startsWith(PREFIX)
                 || key.equals(THIS_NODE)

@@ -17,7 +17,7 @@ final class OwnProcesses {
                 && RequestHeader.service(RequestHeader.id(message)) == CpgWireFormat.SERVICE_ID;
     }
 
-    /** Returns whether a cpg message is a synchronisation list. The parent sends those on the satellite's behalf. */
+    /** Returns whether a cpg message is a join list or down list. The parent sends those for the satellite. */
     static boolean isList(ByteBuffer message) {
         int function = RequestHeader.function(RequestHeader.id(message));
         return function == CpgWireFormat.JOINLIST || function == CpgWireFormat.DOWNLIST;

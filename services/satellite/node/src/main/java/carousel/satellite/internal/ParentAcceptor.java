@@ -29,18 +29,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Accepts TCP connections from parents. A parent is admitted if it authenticates and expects this satellite's id, and
- * if the satellite has no other parent in that parent's ring. Use only on the loop.
+ * if the satellite has no other parent in that parent's ring. Use it on the event loop only.
  */
 final class ParentAcceptor implements LinkChannel.Listener {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** Further connections are closed immediately while this many have not identified themselves. */
+    /** New connections are closed immediately while this many handshakes are pending. */
     private static final int MAX_PENDING_HANDSHAKES = 32;
 
-    /** The limit per host, so that a flood from one host does not lock out parents on others. */
+    /** The limit of pending handshakes per host, so that a flood from one host cannot lock out other parents. */
     private static final int MAX_PENDING_HANDSHAKES_PER_HOST = 4;
 
-    /** A further standby connection replaces the oldest, whose parent may be dead. */
+    /** The maximum number of standby connections. One more replaces the oldest, whose node may be dead. */
     private static final int MAX_STANDBYS = 4;
 
     private static final int BACKLOG_BYTES = 4 << 20;
@@ -260,7 +260,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
         if (channel.hasAuthenticationFailed()) {
             rejectionLog.rejected(channel.host(), reason);
         } else {
-            // Parents routinely abandon connections, for example while they agree on the assignment.
+            // Parents routinely abandon connections, for example while they decide which serves this satellite.
             LOG.debug("The connection from {} ended: {}", channel.address(), reason);
         }
     }

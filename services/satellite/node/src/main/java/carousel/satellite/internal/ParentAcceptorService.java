@@ -19,7 +19,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /**
  * Runs the {@link ParentAcceptor} while the node is running, on the address and port of the node's first link. Each
- * reload passes it the current key or certificates. Use only on the loop.
+ * reload passes it the current key or certificates. Use it on the event loop only.
  */
 @Component(
         name = "carousel.satellite.internal.Door",
@@ -27,7 +27,7 @@ import org.osgi.service.component.annotations.Reference;
         service = ClusterService.class,
         immediate = true)
 public final class ParentAcceptorService implements LocalService {
-    /** The id of cmap, which a satellite does not run. A third-party service cannot have this id. */
+    /** Reuses cmap's service id, which is free: a satellite does not run cmap, and third parties cannot use it. */
     private static final int SERVICE_ID = 0;
 
     private final NettyEventLoop loop;

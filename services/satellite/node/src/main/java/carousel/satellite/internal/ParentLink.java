@@ -19,13 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The satellite's connection to its current parent, shared by all its services. Use only on the loop unless a method is
- * marked as thread-safe.
+ * The satellite's connection to its current parent, shared by all its services. Use it on the event loop only unless a
+ * method is marked as thread-safe.
  */
 final class ParentLink {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** Receives the parent's events, on the loop. */
+    /** Receives the parent's events, on the event loop. */
     interface Listener {
         /** Signals that a parent is connected and accepts requests. */
         default void parentConnected(int parentId) {}
@@ -47,23 +47,21 @@ final class ParentLink {
         static final Route NONE = new Route("", List.of());
     }
 
-    /** Changed by any thread. */
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     private final Map<Integer, CompletableFuture<Result>> requests = new HashMap<>();
     private int lastRequest;
     private @Nullable SatelliteRing ring;
     private @Nullable LinkChannel channel;
-    /** Whether the parent has reported that it is quorate. */
     private boolean quorate;
 
-    /** Set on the loop, read by any thread. */
+    /** Set on the event loop, read by any thread. */
     private volatile int nodeId;
 
-    /** Set on the loop, read by any thread; 0 without a parent. */
+    /** The parent's node id, or 0 without a parent. Set on the event loop, read by any thread. */
     private volatile int parentId;
 
-    /** Set on the loop, read by any thread. */
+    /** Set on the event loop, read by any thread. */
     private volatile Route route = Route.NONE;
 
     /** Thread-safe. */
@@ -107,7 +105,6 @@ final class ParentLink {
         return route;
     }
 
-    /** Returns whether the satellite has a quorate parent. */
     boolean isQuorate() {
         return quorate;
     }
@@ -126,7 +123,7 @@ final class ParentLink {
 
     /**
      * Sends a request to the parent. The future fails with TRY_AGAIN if there is no parent, or if it disconnects before
-     * it responds. To abandon the request, complete the future on the loop.
+     * it responds. To abandon the request, complete the future on the event loop.
      */
     CompletableFuture<Result> request(Call call) {
         if (channel == null) {
@@ -144,7 +141,7 @@ final class ParentLink {
         return new CorosyncException(CorosyncStatus.TRY_AGAIN, "The satellite has no parent; try again.");
     }
 
-    // ---- from the acceptor
+    // ---- called by ParentAcceptor
 
     /** Makes the peer of an accepted connection the parent, and disconnects the previous parent. */
     void replaceWith(LinkChannel accepted, Frame.ParentHello hello) {

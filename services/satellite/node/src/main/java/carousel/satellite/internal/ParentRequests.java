@@ -16,10 +16,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends requests from any thread to the parent, and completes their futures outside the loop. */
+/** Sends requests from any thread to the parent, and completes their futures outside the event loop. */
 record ParentRequests(EventLoop loop, ParentLink parent) {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
-    /** A parent can keep the connection alive without reading from it, for example while its ring is blocked. */
+    /** Requests need a timeout: a parent whose ring is blocked keeps the connection alive but does not read. */
     static final long TIMEOUT_SECONDS = 5;
 
     /**

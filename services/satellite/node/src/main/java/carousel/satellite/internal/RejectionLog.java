@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Logs rejected connections. A host that keeps failing for one reason is reported at growing intervals. Since any host
- * can connect, there is also a limit of one line a second in total. On the loop only.
+ * can connect, there is also a limit of one line a second in total. Use it on the event loop only.
  */
 final class RejectionLog {
     private static final int MAX_REMEMBERED = 256;
@@ -40,7 +40,7 @@ final class RejectionLog {
         }
     }
 
-    /** Forgets earlier lines, so that the next failure of any host is logged. */
+    /** Resets the rate limits per host, so that the next failure of any host is logged. */
     void reset() {
         byMessage.clear();
     }

@@ -23,8 +23,8 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Controls this node alone, through the cfg bundle. The addresses of other nodes come from the parent. A member of the
- * parent's ring counts as connected, because the satellite reaches it through the parent.
+ * The cfg service of a satellite, which controls only the satellite itself. Other nodes' addresses come from the
+ * parent. Members of the parent's ring count as connected, because the satellite reaches them through the parent.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -36,7 +36,7 @@ public final class SatelliteCfg implements Cfg {
     private final ParentLink parent;
     private final ParentRequests requests;
 
-    /** Called by DS. */
+    /** Wraps the node's ordinary cfg service. Called by OSGi Declarative Services. */
     @Activate
     public SatelliteCfg(
             @Reference(target = "(!(carousel.satellite=true))") Cfg own,

@@ -32,12 +32,14 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parent's maps, as far as the parent allows, combined with the satellite's {@link OwnKeys}. */
+/** A satellite's cmap: the parent's keys that it may read, combined with its {@link OwnKeys}. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cmap.class, immediate = true)
 public final class SatelliteCmap implements Cmap, ParentLink.Listener {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** Without this key, {@code corosync-quorumtool} would report that quorum is not configured. */
+    /**
+     * Answered locally while there is no parent, or {@code corosync-quorumtool} would report quorum as unconfigured.
+     */
     private static final String QUORUM_PROVIDER = "quorum.provider";
 
     private static final CmapValue VOTEQUORUM = CmapValue.of("corosync_votequorum");
@@ -49,13 +51,12 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
     private final ParentRequests requests;
     private final AtomicInteger lastTrack = new AtomicInteger();
 
-    /** Changed by any thread. */
     private final Map<Integer, Tracked> tracks = new ConcurrentSkipListMap<>();
 
-    /** What the parent lets this satellite read; incomplete while that is unknown. Set on the loop. */
+    /** The key prefixes that the parent lets this satellite read; pending while unknown. Set on the event loop. */
     private volatile CompletableFuture<ReadablePrefixes> readable = new CompletableFuture<>();
 
-    /** The parent's id as trackers last saw it. On the loop only. */
+    /** The parent id that was last reported to cmap listeners. Event loop only. */
     private int announcedParentId;
 
     @Activate
@@ -168,7 +169,7 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
 
     private CmapTrack track(
             CmapMap map, String key, boolean isPrefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
-        // The parent enforces the rights, but its error would arrive after this method has returned.
+        // Check access here too, because the parent's rejection would arrive after this method has returned.
         ReadablePrefixes allowed = readable();
         if (allowed != null && !(isPrefix ? allowed.includesPartOf(map, key) : allowed.includes(key))) {
             throw new CorosyncException(

@@ -23,7 +23,7 @@ public final class SatelliteQuorum implements Quorum, ParentLink.Listener {
     private final ParentLink parent;
     private final OrderedListeners<QuorumListener> listeners = new OrderedListeners<>();
 
-    /** Set on the loop, read by any thread. */
+    /** Set on the event loop, read by any thread. */
     private volatile QuorumState state = QuorumState.UNDECIDED;
 
     @Activate

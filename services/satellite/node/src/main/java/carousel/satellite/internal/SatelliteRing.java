@@ -48,7 +48,7 @@ final class SatelliteRing implements Totem {
     private boolean turnScheduled;
     private boolean stepsWanted;
 
-    /** Whether the parent has sent the members of all groups. Barriers wait until then. */
+    /** Whether the parent has sent the members of all groups. Synchronisation barriers are held until then. */
     private boolean complete;
 
     private final Queue<Runnable> barriers = new ArrayDeque<>();
@@ -120,7 +120,7 @@ final class SatelliteRing implements Totem {
         if (isForGroups && parent.isConnected()) {
             unreturned.add(message);
             parent.send(new Frame.Multicast(message));
-        } else if (isForGroups && !deferredFrames.isEmpty()) { // messages sent before the parent was lost go first
+        } else if (isForGroups && !deferredFrames.isEmpty()) { // queue after the messages sent to the lost parent
             unreturned.add(message);
             deferredFrames.add(new Frame.Delivered(nodeId, message));
             schedule();
@@ -132,7 +132,7 @@ final class SatelliteRing implements Totem {
         return true;
     }
 
-    /** Delivers a copy of this node's synchronisation message from every member. */
+    /** Delivers this node's synchronisation message once per member, as if each member had sent it. */
     private void replyForAllMembers(ByteBuffer message) {
         List<Integer> senders = members;
         Runnable replies =
@@ -270,7 +270,7 @@ final class SatelliteRing implements Totem {
         if (frame instanceof Frame.Delivered message) {
             ByteBuffer bytes = message.message();
             if (!OwnProcesses.isForGroups(bytes)) {
-                return; // otherwise any holder of the join secret could kill or reload this node
+                return; // accept only cpg, or any parent could kill or reload this node
             }
             if (message.senderNodeId() != nodeId || OwnProcesses.isList(bytes) || unreturned.take(bytes)) {
                 delivered++;

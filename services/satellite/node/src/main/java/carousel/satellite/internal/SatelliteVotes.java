@@ -43,10 +43,10 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
     private final ParentRequests requests;
     private final OrderedListeners<VotequorumListener> listeners = new OrderedListeners<>();
 
-    /** The parent's latest state. Set on the loop, read by any thread. */
+    /** The parent's latest state. Set on the event loop, read by any thread. */
     private volatile QuorumState state = QuorumState.UNDECIDED;
 
-    /** The ring that was last reported to listeners. On the loop only. */
+    /** The ring that was last reported to listeners. Use it on the event loop only. */
     private RingId announcedRing = RingId.NONE;
 
     @Activate
@@ -107,7 +107,7 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
         }
     }
 
-    /** After each change of quorum, {@code corosync-quorumtool -m} waits for this before it prints anything. */
+    /** Reports the ring to listeners. {@code corosync-quorumtool -m} prints a quorum change only after this event. */
     private void announce(RingId ring, List<Integer> members) {
         announcedRing = ring;
         listeners.notifyEach(listener -> listener.nodesChanged(ring, members));

@@ -19,12 +19,12 @@ final class UnreturnedMessages {
     }
 
     /**
-     * Returns whether a delivered message with this node's id is pending, and if so removes it and all earlier ones.
-     * Other such messages can come from a previous parent. It may have sent late messages that this node already
-     * delivered while it was alone, or announced that this node's processes left, which the current parent corrects.
+     * Removes a delivered message and all earlier ones, and returns whether it was pending. A message with this node's
+     * id that is not pending came from a previous parent. It is either one that this node already delivered while it
+     * was alone, or a leave for one of its processes, which the current parent corrects.
      */
     boolean take(ByteBuffer message) {
-        int before = 0; // usually stays 0
+        int before = 0;
         for (ByteBuffer sent : messages) {
             if (sent.equals(message)) {
                 break;

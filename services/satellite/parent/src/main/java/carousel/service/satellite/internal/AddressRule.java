@@ -75,7 +75,7 @@ sealed interface AddressRule {
             try {
                 return new InetSocketAddress(InetAddress.getByAddress(address), port);
             } catch (UnknownHostException e) {
-                throw new AssertionError(e); // the length is that of a parsed address
+                throw new AssertionError(e); // cannot happen: the length comes from a parsed address
             }
         }
     }

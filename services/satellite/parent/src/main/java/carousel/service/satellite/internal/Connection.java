@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** The parent's connection to one satellite, from the first connection attempt. Use only on the loop. */
+/** The parent's connection to one satellite, from the first connection attempt. Use it on the event loop only. */
 final class Connection implements LinkChannel.Listener {
     /** Manages all connections of the parent. */
     interface Owner {
@@ -41,13 +41,15 @@ final class Connection implements LinkChannel.Listener {
         void lost(Connection connection, boolean wasMember, String reason);
     }
 
-    /** The number of polls after which an incomplete connection setup is abandoned. */
+    /** The number of one-second polls after which an incomplete connection setup is abandoned. */
     private static final int MAX_SETUP_POLLS = 10;
 
     /** The maximum number of joins that a satellite may send during setup. */
     private static final int MAX_JOINS = 100_000;
 
-    /** Limits the memory for the joins, which are validated only when all have arrived. */
+    /**
+     * The maximum size of one join message. It bounds memory, because joins are validated only when all have arrived.
+     */
     private static final int MAX_JOIN_BYTES = 256;
 
     private enum State {
@@ -61,7 +63,6 @@ final class Connection implements LinkChannel.Listener {
         RECEIVING_JOINS,
         /** The satellite has been admitted. */
         MEMBER,
-        /** The connection has ended. */
         CLOSED
     }
 
@@ -128,7 +129,7 @@ final class Connection implements LinkChannel.Listener {
         return present == null ? null : present.expiry();
     }
 
-    /** Counts a poll, and returns whether the setup has timed out. */
+    /** Counts one periodic check, and returns whether the connection setup has timed out. */
     boolean isOverdue() {
         return state != State.MEMBER && ++polls > MAX_SETUP_POLLS;
     }
@@ -197,7 +198,7 @@ final class Connection implements LinkChannel.Listener {
         }
     }
 
-    /** Sends a frame immediately, within the same limit as {@link #write}. */
+    /** Sends a frame immediately. Like {@link #write}, it disconnects a satellite that does not read. */
     void send(Frame frame) {
         if (state != State.MEMBER) {
             return;

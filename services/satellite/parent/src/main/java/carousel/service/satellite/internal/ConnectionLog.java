@@ -12,9 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which failed connection attempts and expiring certificates are logged as warnings. Use only on the loop. */
+/**
+ * Decides which failed connection attempts and expiring certificates are logged as warnings. Use it on the event loop
+ * only.
+ */
 final class ConnectionLog {
-    /** A satellite that starts together with its parent is unreachable for a while. */
+    /** Connection failures cause a warning only after this time, because a satellite may still be starting. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** Failures that are further apart belong to different outages. */
@@ -57,7 +60,7 @@ final class ConnectionLog {
         }
     }
 
-    /** Reports any other reason once, if the outage lasts. */
+    /** Warns of a failure other than authentication, once per reason, if the outage outlasts the grace period. */
     void connectFailed(Satellite satellite, String reason) {
         long now = nanoTime.getAsLong();
         Outage outage = outage(satellite, now);
@@ -83,7 +86,6 @@ final class ConnectionLog {
         warnings.accept("Cannot connect to satellite " + satellite + ": " + reason);
     }
 
-    /** Ends the outage of a satellite. */
     void joined(Satellite satellite) {
         outages.remove(satellite.nodeId());
     }

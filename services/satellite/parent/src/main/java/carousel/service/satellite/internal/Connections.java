@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects to the satellites that the roster assigns to this node, and disconnects the others. Use only on the loop.
+ * Connects to the satellites that the roster assigns to this node, and disconnects the others. Use it on the event loop
+ * only.
  */
 final class Connections implements Connection.Owner, ParentGroup.Owner {
     /** The node's services that satellites use. */
     interface OtherServices extends SatelliteRequestHandler.Services {
-        /** Returns the current quorum state. */
         QuorumState quorum();
     }
 
@@ -75,7 +75,6 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
     private List<Integer> members = List.of();
     private RingId ring = RingId.NONE;
 
-    /** The number of satellites admitted since the last poll. */
     private int recentJoins;
 
     private boolean draining;
@@ -83,7 +82,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
     private boolean changeScheduled;
     private boolean closed;
 
-    /** Joins the group of parents. No satellite is connected until all parents have reported their state. */
+    /** Joins the parents' process group. No satellite is connected until all parents have reported their state. */
     Connections(
             ServiceContext node,
             Cpg cpg,
@@ -124,7 +123,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
     /** Applies the satellites of a reloaded configuration. */
     void configure(SortedMap<Integer, Satellite> satellites) {
         log.reset();
-        standbys.keepOnly(Set.of()); // addresses and grants may have changed
+        standbys.keepOnly(Set.of()); // reconnect: addresses and rights may have changed
         for (Connection connection : List.copyOf(connections.values())) {
             Satellite configured = satellites.get(connection.satellite().nodeId());
             if (configured == null) {
@@ -177,7 +176,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
             } else {
                 continue;
             }
-            failures.remove(id); // this was not a failure
+            failures.remove(id); // closing on purpose does not count as a failed attempt
             backingOff.remove(id);
         }
         if (!dialler.isReady()) {
@@ -278,7 +277,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         }
     }
 
-    // ---- for connections
+    // ---- called by Connection
 
     @Override
     public Frame.ParentHello hello(int satelliteId) {

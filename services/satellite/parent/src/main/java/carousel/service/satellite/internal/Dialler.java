@@ -5,7 +5,7 @@ import carousel.api.loop.EventLoop;
 import carousel.satellite.link.LinkCredentials;
 import java.io.IOException;
 
-/** Connects to satellites. On the loop only. The defaults suit a dialler that needs no credentials. */
+/** Connects to satellites. Event loop only. The default methods are for a dialler that needs no credentials. */
 interface Dialler {
     /** Starts to connect, and reports the outcome to the connection. Requires {@link #isReady}. */
     void connect(Connection connection);
@@ -23,7 +23,7 @@ interface Dialler {
         return false;
     }
 
-    /** Stops all work on the credentials. */
+    /** Stops loading credentials and checking their expiry. */
     default void close() {}
 
     /** Creates the dialler of a node. */

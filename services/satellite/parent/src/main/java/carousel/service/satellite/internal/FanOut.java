@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the ring's messages and changes to satellites. A message is encoded once for all receivers, and the frames of
- * one loop iteration are flushed together. Use only on the loop.
+ * one loop iteration are flushed together. Use it on the event loop only.
  */
 final class FanOut implements RelayListener {
-    /** The maximum per loop iteration, so that the token does not wait for hundreds of system calls. */
+    /** The most connections flushed per event loop iteration, so that system calls do not delay the token. */
     private static final int MAX_FLUSHES_PER_ITERATION = 48;
 
     /**
-     * The delay before the next flush, for each satellite after the first. Without it, a trickle of messages would use
-     * a whole CPU.
+     * The delay before the next flush, per flushed satellite beyond the first. Without it, flushing a trickle of
+     * messages to many satellites would use a whole CPU.
      */
     private static final long FLUSH_NANOS = 85_000;
 
@@ -49,11 +49,7 @@ final class FanOut implements RelayListener {
     private @Nullable Batch batch;
     private boolean flushScheduled;
 
-    /**
-     * Creates the fan-out.
-     *
-     * @param connections a live view of the connections by satellite id
-     */
+    /** @param connections a live view of the connections by satellite id */
     FanOut(EventLoop loop, Map<Integer, Connection> connections) {
         this.loop = loop;
         this.connections = connections;
@@ -62,7 +58,7 @@ final class FanOut implements RelayListener {
 
     @Override
     public void ringChanging(List<Integer> satellites, List<Integer> transitional, List<Integer> members, RingId ring) {
-        writeBatch(); // a new connection starts with this frame, and an open batch does not include it
+        writeBatch(); // end the batch, whose receivers do not include newly connected satellites
         enqueue(satellites, new Frame.Ring(transitional, members, ring));
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Resolves the host names of satellites outside the loop, because a name server can take seconds. */
+/** Resolves the host names of satellites outside the event loop, because a name server can take seconds. */
 final class NameLookups {
     private static final int MAX_THREADS = 4;
     private static final Executor THREADS = threads();

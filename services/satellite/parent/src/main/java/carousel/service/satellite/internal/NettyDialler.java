@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects to satellites over TCP, on the node's loop. */
+/** Connects to satellites over TCP, on the node's event loop. */
 record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements Dialler {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;
 
-    /** A satellite is disconnected when more than this is queued for it. */
+    /** A satellite is disconnected when more than this many bytes are queued for it. */
     private static final int BACKLOG_BYTES = 8 << 20;
 
     static Dialler of(EventLoop loop, LinkCredentials.Listener listener) throws IOException {
@@ -96,8 +96,8 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
     }
 
     /**
-     * Starts the TLS handshake outside the loop. Generating keys for dozens of satellites on the loop would cause a
-     * token timeout.
+     * Starts the TLS handshake outside the event loop. Generating keys for dozens of satellites on the event loop would
+     * cause a token timeout.
      */
     private void secure(Connection connection, Channel channel, InetSocketAddress address) {
         LinkSecurity security = Objects.requireNonNull(credentials.current());

@@ -69,7 +69,7 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
         this.loop = loop;
         service = new SatelliteService(cpg, relay, this, NettyDialler::of);
         registration = bundle.registerService(ClusterService.class, service, null);
-        // Not a service of this component: it and the cfg component would depend on each other.
+        // Register by hand: as a declared service, it would create a dependency cycle with the cfg component.
         addressRegistration = bundle.registerService(AddressSource.class, new SatelliteAddresses(loop, service), null);
     }
 
@@ -110,7 +110,7 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
         loop.tryExecute(() -> service.broadcast(new Frame.Membership(change)));
     }
 
-    /** Returns the service for the shell command. Use it only on the loop. */
+    /** Returns the service for the shell command. Use it only on the event loop. */
     SatelliteService service() {
         return service;
     }

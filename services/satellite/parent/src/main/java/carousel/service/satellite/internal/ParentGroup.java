@@ -19,17 +19,17 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The process group through which the parents keep their rosters in step. Use only on the loop. */
+/** The process group through which parents agree on which of them serves each satellite. Event loop only. */
 final class ParentGroup implements InternalGroupListener, AutoCloseable {
     private static final String GROUP = InternalGroup.SATELLITES.groupName();
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** Acts on the roster. */
+    /** The local parent, which connects to and releases satellites as the {@link Roster} assigns them. */
     interface Owner {
-        /** Returns the satellites that this node holds. */
+        /** Returns the satellites that are connected to this node. */
         Collection<Integer> held();
 
-        /** Returns whether this node is draining. */
+        /** Returns whether this node is handing over its satellites and accepting no more. */
         boolean isDraining();
 
         /**
@@ -47,7 +47,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
     private final Roster roster;
     private final Owner owner;
     private final CpgSession session;
-    /** The messages of the current loop iteration, in order. */
+    /** The messages to send at the end of the current event loop iteration, in order. */
     private final ArrayDeque<RosterMessage> unsent = new ArrayDeque<>();
 
     ParentGroup(int nodeId, EventLoop loop, Cpg cpg, Roster roster, Owner owner) {
@@ -130,7 +130,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
             case UNABLE -> satellite -> roster.unable(parent, satellite);
             case STATE, MOVE, DRAIN, RESUME, SPREAD -> satellite -> {};
         };
-        if (roster.isKnown(parent)) { // otherwise the message predates a merge, and the parent's state will include it
+        if (roster.isKnown(parent)) { // otherwise skip it: the parent's coming STATE message covers it
             message.satellites().forEach(each);
         }
         switch (message.kind()) {

@@ -191,7 +191,7 @@ final class Roster {
         return new TreeMap<>(holders);
     }
 
-    /** Returns the satellites that this parent holds or is to connect to. No other parent tries to take them. */
+    /** Returns the satellites that are connected or assigned to this parent. No other parent tries to take them. */
     SortedSet<Integer> of(int parent) {
         if (isComplete()) {
             chooseConnectors();

@@ -12,17 +12,16 @@ import java.util.List;
  *     for any
  */
 record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
-    /** The meaning of a message. */
     enum Kind {
-        /** The sender holds exactly these satellites. */
+        /** Exactly these satellites are connected to the sender. */
         STATE(0),
-        /** The sender now also holds these satellites. */
+        /** These satellites have connected to the sender. */
         HELD(1),
-        /** The sender no longer holds these satellites. */
+        /** These satellites are no longer connected to the sender. */
         RELEASED(2),
         /** The sender cannot reach these satellites. */
         UNABLE(3),
-        /** Asks the holders of these satellites to hand them to the parent in the argument. */
+        /** Asks the current parents of these satellites to hand them to the parent in the argument. */
         MOVE(4),
         /** Asks the parent in the argument to hand over its satellites and accept no more. */
         DRAIN(5),

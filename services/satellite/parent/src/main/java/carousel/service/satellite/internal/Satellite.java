@@ -20,7 +20,6 @@ record Satellite(int nodeId, String name, InetSocketAddress address, List<Intege
         static final Grants NONE = new Grants(List.of(), List.of());
     }
 
-    /** Creates a satellite without grants. */
     Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents) {
         this(nodeId, name, address, parents, Grants.NONE);
     }

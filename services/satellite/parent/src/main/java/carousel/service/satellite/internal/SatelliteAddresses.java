@@ -15,15 +15,15 @@ import org.slf4j.LoggerFactory;
 /** Provides the configured addresses of satellites, which {@code corosync-cpgtool} prints next to their ids. */
 record SatelliteAddresses(EventLoop loop, SatelliteService service) implements AddressSource {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
-    /** A tool must not wait for a name server that does not answer. */
+    /** Limits the DNS lookup, so that a tool does not hang on an unresponsive name server. */
     private static final long TIMEOUT_SECONDS = 2;
 
     @Override
     public CompletableFuture<List<InetAddress>> addresses(int nodeId) {
         CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
-        // If the loop has ended, the timeout completes the result.
+        // If the event loop has ended, the timeout completes the result.
         loop.tryExecute(() -> lookUp(nodeId, result));
-        // The extra stage keeps the callers' continuations off the loop.
+        // The extra stage keeps the callers' continuations off the event loop.
         return result.completeOnTimeout(List.of(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApplyAsync(addresses -> addresses, ForkJoinPool.commonPool());
     }

@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves one satellite's requests from this node's services, within the satellite's rights. Use only on the loop. */
+/**
+ * Serves one satellite's requests from this node's services, within the satellite's rights. Use it on the event loop
+ * only.
+ */
 final class SatelliteRequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
@@ -66,7 +69,7 @@ final class SatelliteRequestHandler {
     private CompletableFuture<Void> lastLimitedWrite = CompletableFuture.completedFuture(null);
     private int pendingRequests;
 
-    /** @param satellite sends a frame to the satellite; called on the loop */
+    /** @param satellite sends a frame to the satellite; called on the event loop */
     SatelliteRequestHandler(EventLoop loop, Services services, SatelliteRights rights, Consumer<Frame> satellite) {
         this.loop = loop;
         this.services = services;
@@ -147,7 +150,7 @@ final class SatelliteRequestHandler {
     private CompletableFuture<? extends Result> votes(Call call) {
         Votequorum present = services.votequorum();
         if (present == null) {
-            // After NOT_EXIST, corosync-quorumtool would print uninitialised numbers.
+            // Not NOT_EXIST: with that status, corosync-quorumtool would print uninitialised numbers.
             throw new CorosyncException(CorosyncStatus.NOT_SUPPORTED, NO_SERVICE);
         }
         return call instanceof Call.Votes query
@@ -190,7 +193,7 @@ final class SatelliteRequestHandler {
         return new Result.Keys(readable);
     }
 
-    /** Runs the writes that have a quota one at a time, so that each sees the effect of the previous one. */
+    /** Applies a cmap write. Writes under a quota run one at a time, so that each check sees the previous write. */
     private CompletableFuture<Result> write(String key, Supplier<CompletableFuture<Void>> change) {
         CompletableFuture<Void> written;
         if (rights.hasQuota(key)) {

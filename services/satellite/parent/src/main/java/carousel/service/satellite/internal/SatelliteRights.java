@@ -23,7 +23,7 @@ final class SatelliteRights {
     static final int MAX_OWN_KEYS = 256;
     static final int MAX_OWN_BYTES = 64 << 10;
 
-    /** What Corosync's tools need. The satellite admits local users by {@code uidgid.}. */
+    /** Prefixes that every satellite may read: Corosync's tools need them, and {@code uidgid.} admits local users. */
     private static final List<String> READABLE_BY_ALL = List.of(
             "totem.",
             "nodelist.",
@@ -34,13 +34,15 @@ final class SatelliteRights {
             "runtime.votequorum.",
             "runtime.satellite.");
 
-    /** Keys and their locations, and the command lines and environments of programs. No grant covers them. */
+    /**
+     * Prefixes that may hold secrets: crypto keys, their paths, command lines and environments. No grant covers them.
+     */
     private static final List<String> SECRETS =
             List.of("totem.key", "maglev.hash_key", "satellites.", "sam.", "quorum.device.heuristics.");
 
     /**
-     * Keys that name a program, a file or a recovery action, or that trigger one. No satellite writes them. The
-     * heuristics below {@code quorum.device.} are run by corosync-qdevice, which reads them from the cmap.
+     * Keys that name or trigger a program, a file or a recovery action. No satellite may write them. They include
+     * {@code quorum.device.}, because corosync-qdevice runs the heuristics commands that it finds there.
      */
     private static final List<String> LOCAL_ONLY = List.of(
             "resources.", "sam.", "maglev.hook", "nozzle.", "quorum.device.", "system.", "satellites.", "totem.key");

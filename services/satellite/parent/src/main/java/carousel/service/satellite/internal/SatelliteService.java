@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes this node a parent while its configuration names satellites. On the loop only. */
+/** Makes this node a parent while its configuration names satellites. Use it on the event loop only. */
 final class SatelliteService implements LocalService, LinkCredentials.Listener {
     static final int SERVICE_ID = 8;
 
@@ -100,7 +100,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
         }
     }
 
-    /** Leaves the satellites to other parents until a reload provides credentials. */
+    /** Stops acting as a parent, because the credentials cannot be loaded. Other parents take the satellites. */
     @Override
     public void missing() {
         stopParent();
@@ -120,7 +120,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
         }
     }
 
-    /** Only a reload matters: no key that can be set at run time concerns satellites. */
+    /** Applies a reloaded configuration. Run-time key changes are ignored, because none affects satellites. */
     @Override
     public void configurationReread(ReloadPlan change) {
         ServiceContext present = node;
@@ -129,7 +129,6 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
         }
     }
 
-    /** Sends a frame to all satellites. */
     void broadcast(Frame frame) {
         Connections parent = connections;
         if (parent != null) {

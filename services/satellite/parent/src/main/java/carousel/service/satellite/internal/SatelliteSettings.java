@@ -86,7 +86,6 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
         return new SatelliteSettings(satellites, problems);
     }
 
-    /** The keys of one section. */
     private record Section(String prefix, NavigableMap<String, String> keys) {
         @Nullable
         String text(String key) {

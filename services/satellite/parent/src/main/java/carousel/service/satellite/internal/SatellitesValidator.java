@@ -8,7 +8,7 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Validates the section {@code satellites} of a parent, and the key or certificates that it needs, for {@code carousel check}. */
+/** Validates a parent's {@code satellites} section and its key or certificates for {@code carousel check}. */
 public final class SatellitesValidator implements SectionValidator {
     @Override
     public List<String> validate(ClusterConfiguration configuration) {

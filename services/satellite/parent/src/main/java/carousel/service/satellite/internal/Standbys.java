@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps standby connections to the satellites that this node would inherit. Hundreds of handshakes take seconds, so
- * they are done before a parent fails. Use only on the loop.
+ * Keeps standby connections to the satellites that this node would take over if their parent failed. Hundreds of TLS
+ * handshakes take seconds, so they are done in advance. Use it on the event loop only.
  */
 final class Standbys {
     /** The maximum number of concurrent handshakes, and so of handshakes started by one poll. */
