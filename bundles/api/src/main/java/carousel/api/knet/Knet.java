@@ -121,4 +121,9 @@ public interface Knet extends Links {
 
     /** Returns the counters that do not belong to a single link. */
     KnetStatistics statistics();
+
+    /** Returns the measurements of the paths to the peers, and the controls for probing and relaying. */
+    default Connectivity connectivity() {
+        return Connectivity.NONE;
+    }
 }

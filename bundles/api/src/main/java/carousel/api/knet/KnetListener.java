@@ -45,4 +45,10 @@ public interface KnetListener {
 
     /** Reports a change of {@link Knet#dataMtuBytes}. */
     default void dataMtuChanged(int newDataMtuBytes) {}
+
+    /**
+     * Reports that the measurements of {@link Knet#connectivity} may have changed. Called about every 100 ms while a
+     * path is suspect, and within 100 ms of a peer's report.
+     */
+    default void connectivityChanged() {}
 }

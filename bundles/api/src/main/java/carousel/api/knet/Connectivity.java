@@ -1,0 +1,104 @@
+package carousel.api.knet;
+
+import java.nio.ByteBuffer;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Measures the paths to the peers, shares the results with them, and routes around broken paths (see {@code
+ * docs/protocol/knet-connectivity.md}). Call it only on the event loop. No method blocks or calls the listener.
+ *
+ * <p>A new link manager behaves like libknet until {@link #configure} enables these features. The default methods are
+ * those of links without heartbeats, and are also the results for an unknown host.
+ */
+@ProviderType
+public interface Connectivity {
+    /** The connectivity of links without heartbeats, about which nothing is known. */
+    Connectivity NONE = new Connectivity() {};
+
+    /** The maximum length of a note. */
+    int MAX_NOTE_BYTES = 128;
+
+    /** Applies the settings. Peers learn of a change from the next ping. */
+    default void configure(ConnectivitySettings settings) {}
+
+    /**
+     * Pings all peers because a path may have failed. A peer that does not respond is then pinged every 100 ms. Each
+     * link gets at most one ping per 100 ms from this method, so it can be called often.
+     */
+    default void probeAll() {}
+
+    /** Returns whether the last known process of a peer has these features enabled. Stays true while it is silent. */
+    default boolean isCapable(int hostId) {
+        return false;
+    }
+
+    /** Returns how data is currently sent to a peer. */
+    default Route route(int hostId) {
+        return Route.NONE;
+    }
+
+    /**
+     * Returns how long a peer has not responded on any path, excluding the pauses of this node. The time starts at the
+     * first ping after the newest one that was answered, so it does not exceed the length of a pause of the peer unless
+     * pings were also lost. It is 0 if the newest ping was answered, and about the round-trip time for a slow peer.
+     */
+    default long unansweredNanos(int hostId) {
+        return 0;
+    }
+
+    /** Returns {@link #unansweredNanos} including the pauses of this node. */
+    default long unansweredWallNanos(int hostId) {
+        return 0;
+    }
+
+    /** Returns the shortest of the last four round-trip times on the route in use, or 0 if none is known. */
+    default long roundTripNanos(int hostId) {
+        return 0;
+    }
+
+    /**
+     * Returns the share of the last 32 pings on the route in use that got no response, from 0 to 100. A loss of 30 % in
+     * each direction gives 51. An outage stops counting as loss when it ends.
+     */
+    default int lossPercent(int hostId) {
+        return 0;
+    }
+
+    /** Returns the time since the event loop last ran over 200 ms late, or {@link Long#MAX_VALUE} if it never did. */
+    default long sinceOwnPauseNanos() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns the time since an observer's last report on a host arrived, or {@link Long#MAX_VALUE} if none has. */
+    default long reportAgeNanos(int observerId, int hostId) {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns an observer's {@link #unansweredNanos} for a host as last reported, or 0 without a report. */
+    default long reportedUnansweredNanos(int observerId, int hostId) {
+        return 0;
+    }
+
+    /**
+     * Sets the note that this node's reports carry. A changed note is sent within 200 ms and repeated.
+     *
+     * @param note the bytes between position and limit; they are copied, and the buffer is not modified
+     * @throws IllegalArgumentException if the note is longer than {@link #MAX_NOTE_BYTES}
+     */
+    default void publish(ByteBuffer note) {}
+
+    /** Returns the note of a peer's current process in a read-only buffer, empty if unknown. Validate its content. */
+    default ByteBuffer note(int hostId) {
+        return ByteBuffer.allocate(0).asReadOnlyBuffer();
+    }
+
+    /** Returns the time since any report of a peer arrived, or {@link Long#MAX_VALUE} if none has. */
+    default long noteAgeNanos(int hostId) {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns an immutable snapshot of this node's measurements and its peers' reports. */
+    default ConnectivityView view() {
+        return ConnectivityView.NONE;
+    }
+}

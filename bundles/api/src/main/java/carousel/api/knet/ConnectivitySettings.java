@@ -1,0 +1,14 @@
+package carousel.api.knet;
+
+/**
+ * The settings of {@link Connectivity}.
+ *
+ * @param enabled whether the node probes, reports and relays; if false, its links behave like those of libknet
+ * @param tokenMillis {@code totem.token} without the coefficient. A silent peer is probed for at least twice this time
+ * @param configVersion {@code totem.config_version}, which is reported to the peers
+ * @param configDigest a hash of the settings that must be equal on all nodes, which is reported to the peers
+ */
+public record ConnectivitySettings(boolean enabled, long tokenMillis, long configVersion, int configDigest) {
+    /** The settings of a new link manager. */
+    public static final ConnectivitySettings OFF = new ConnectivitySettings(false, 0, 0, 0);
+}

@@ -1,0 +1,13 @@
+package carousel.api.knet;
+
+/** The software of a peer, as shown by its pings. */
+public enum PeerKind {
+    /** No ping of the peer has arrived yet. */
+    UNKNOWN,
+    /** A Corosync daemon. */
+    COROSYNC,
+    /** A Carousel node that sends no reports: release 0.2.0 or older, or one that uses Corosync's timing. */
+    OLDER_CAROUSEL,
+    /** A Carousel node that sends reports and relays packets. */
+    CAROUSEL
+}
