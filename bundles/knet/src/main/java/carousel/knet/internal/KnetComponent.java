@@ -94,7 +94,8 @@ public final class KnetComponent implements KnetFactory {
         providerAdded();
     }
 
-    void unbindTransport(TransportProvider provider) {
+    /** Removes a transport, and blocks until no link manager uses it. */
+    public void unbindTransport(TransportProvider provider) {
         transports.remove(provider);
         providerRemoved();
     }

@@ -5,6 +5,7 @@ import carousel.api.knet.AccessRule;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
 import carousel.api.knet.CompressionSettings;
+import carousel.api.knet.Connectivity;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
@@ -15,11 +16,11 @@ import carousel.api.knet.LinkStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.transport.LinkKeys;
 import carousel.knet.internal.compression.Compression;
+import carousel.knet.internal.connectivity.ConnectivityMonitor;
 import carousel.knet.internal.crypto.CryptoMismatch;
 import carousel.knet.internal.crypto.CryptoOverhead;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.data.Channels;
-import carousel.knet.internal.data.FragmentWriter;
 import carousel.knet.internal.data.Loopback;
 import carousel.knet.internal.data.ReassemblyPool;
 import carousel.knet.internal.data.Receiver;
@@ -64,6 +65,7 @@ public final class KnetHandle implements Knet {
     private final Channels channels = new Channels();
     private final Endpoints endpoints;
     private final Heartbeat heartbeat;
+    private final ConnectivityMonitor monitor;
     private final MissingProviders missingProviders;
     private boolean closed;
 
@@ -100,18 +102,10 @@ public final class KnetHandle implements Knet {
         compression = new Compression(loop, settings.compression(), counters, missingProviders);
         linkStates = new LinkStates(loop, this.settings, hosts, crypto, listener);
         control = new ControlSender(nodeId, loop, hosts, sequence, crypto, compression, counters);
+        monitor = new ConnectivityMonitor(nodeId, loop, hosts, linkStates, control, listener);
         loopback = new Loopback(nodeId, loop, listener);
         transmitter = new Transmitter(
-                loop,
-                this.settings,
-                hosts,
-                linkStates,
-                sequence,
-                compression,
-                crypto,
-                control,
-                counters,
-                new FragmentWriter(nodeId, crypto));
+                loop, this.settings, hosts, linkStates, sequence, compression, crypto, control, counters, nodeId);
         Receiver receiver = new Receiver(
                 loop,
                 this.settings,
@@ -124,9 +118,11 @@ public final class KnetHandle implements Knet {
                 counters,
                 listener,
                 channels,
-                new CryptoMismatch(loop, hosts, logger));
-        endpoints = new Endpoints(loop, receiver, linkStates, crypto, interfaces, settings.ipDscp());
-        heartbeat = new Heartbeat(loop, hosts, linkStates, control, compression);
+                new CryptoMismatch(loop, hosts, logger),
+                monitor);
+        endpoints = new Endpoints(
+                loop, receiver, linkStates, crypto, interfaces, settings.ipDscp(), monitor::announceClosing);
+        heartbeat = new Heartbeat(loop, hosts, linkStates, control, compression, monitor);
     }
 
     /** Starts the heartbeat and uses the given providers. */
@@ -185,7 +181,7 @@ public final class KnetHandle implements Knet {
 
     @Override
     public void removeHost(int hostId) {
-        Host host = find(hostId);
+        Host host = hosts.find(hostId);
         if (host == null) {
             return;
         }
@@ -193,13 +189,14 @@ public final class KnetHandle implements Knet {
             removeLink(hostId, number);
         }
         hosts.remove(host);
+        monitor.hostRemoved(host);
         host.reset();
     }
 
     @Override
     public void addLink(int hostId, LinkSettings link) {
         checkOpen();
-        Host host = find(hostId);
+        Host host = hosts.find(hostId);
         if (host == null) {
             throw new IllegalArgumentException("Host " + hostId + " is unknown. Add the host before its links.");
         }
@@ -237,13 +234,18 @@ public final class KnetHandle implements Knet {
 
     @Override
     public void setLinkEnabled(int hostId, int linkNumber, boolean enabled) {
-        linkStates.switchTo(existing(hostId, linkNumber), enabled);
+        Link link = existing(hostId, linkNumber);
+        if (!enabled) {
+            monitor.announceClosing(link);
+        }
+        linkStates.switchTo(link, enabled);
     }
 
     @Override
     public void removeLink(int hostId, int linkNumber) {
         Link link = link(hostId, linkNumber);
         if (link != null) {
+            monitor.announceClosing(link);
             link.host.setLink(linkNumber, null);
             endpoints.remove(link);
         }
@@ -336,7 +338,7 @@ public final class KnetHandle implements Knet {
             loopback.send(message);
             return;
         }
-        Host host = find(hostId);
+        Host host = hosts.find(hostId);
         if (host != null) {
             transmitter.unicast(host, message, Channels.RING);
         }
@@ -367,7 +369,7 @@ public final class KnetHandle implements Knet {
         @Override
         public void unicast(int hostId, ByteBuffer message) {
             checkMessage(message);
-            Host host = isOpen && !closed ? find(hostId) : null;
+            Host host = isOpen && !closed ? hosts.find(hostId) : null;
             if (host != null) {
                 transmitter.unicast(host, message, number);
             }
@@ -401,6 +403,11 @@ public final class KnetHandle implements Knet {
         }
         statuses.sort(Comparator.comparingInt(LinkStatus::hostId).thenComparingInt(LinkStatus::linkNumber));
         return statuses;
+    }
+
+    @Override
+    public Connectivity connectivity() {
+        return monitor;
     }
 
     @Override
@@ -438,6 +445,7 @@ public final class KnetHandle implements Knet {
         }
         closed = true;
         heartbeat.stop();
+        monitor.close();
         loopback.close();
         for (Host host : hosts.all()) {
             removeHost(host.id);
@@ -447,12 +455,8 @@ public final class KnetHandle implements Knet {
         whenClosed.accept(this);
     }
 
-    private @Nullable Host find(int hostId) {
-        return hostId < 0 || hostId > HostTable.MAX_HOST_ID ? null : hosts.get(hostId);
-    }
-
     private @Nullable Link link(int hostId, int linkNumber) {
-        Host host = find(hostId);
+        Host host = hosts.find(hostId);
         return host == null || linkNumber < 0 || linkNumber >= MAX_LINKS ? null : host.link(linkNumber);
     }
 

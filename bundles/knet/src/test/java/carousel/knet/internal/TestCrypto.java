@@ -10,7 +10,7 @@ import java.util.zip.CRC32;
  * A fake cipher with the lengths of AES-CBC and SHA-256: a salt, the padded packet with inverted bits, and a keyed
  * checksum. It distinguishes encrypted from unencrypted packets, and the right key from a wrong one.
  */
-final class TestCrypto implements CryptoProvider {
+public final class TestCrypto implements CryptoProvider {
     static final int SALT_BYTES = 16;
     static final int HASH_BYTES = 32;
     static final int BLOCK_BYTES = 16;
@@ -20,7 +20,7 @@ final class TestCrypto implements CryptoProvider {
     int sealed;
     int open;
 
-    TestCrypto(String model) {
+    public TestCrypto(String model) {
         this(model, false);
     }
 
@@ -29,7 +29,7 @@ final class TestCrypto implements CryptoProvider {
         this.rejectsSettings = rejectsSettings;
     }
 
-    static CryptoSettings settings(String model, int seed) {
+    public static CryptoSettings settings(String model, int seed) {
         return new CryptoSettings(model, "aes256", "sha256", Payloads.random(seed, 128));
     }
 

@@ -44,7 +44,7 @@ public final class CryptoMismatch {
     /** Handles a packet that looks encrypted, although this node does not use encryption. */
     public void unreadable(InetSocketAddress source) {
         Host host = unreachableHostAt(source);
-        if (host != null && takeLine(host.id)) {
+        if (host != null && record(host)) {
             logger.warn(
                     "rx: host: {} seems to encrypt its packets, and this node does not (source address {}){} (Corosync"
                             + " encrypts by default since the release after 3.1.10)",
@@ -59,7 +59,7 @@ public final class CryptoMismatch {
         Host host = unreachableHostAt(source);
         if (host == null || !isUnencrypted(packet, host)) {
             otherKey(source);
-        } else if (takeLine(host.id)) {
+        } else if (record(host)) {
             logger.warn(
                     "rx: host: {} does not encrypt its packets, and this node does (source address {}){}",
                     host.id,
@@ -68,10 +68,18 @@ public final class CryptoMismatch {
         }
     }
 
+    /** Records a connection that a transport has rejected and logged because the peer has a different key. */
+    public void connectionRejected(InetSocketAddress peer) {
+        Host host = unreachableHostAt(peer);
+        if (host != null) {
+            host.keyMismatch(loop.nanoTime());
+        }
+    }
+
     /** Handles a packet with a different key, cipher or hash. */
     public void otherKey(InetSocketAddress source) {
         Host host = unreachableHostAt(source);
-        if (host != null && takeLine(host.id)) {
+        if (host != null && record(host)) {
             logger.warn(
                     "rx: Cannot decrypt or authenticate packets from {} (host {}): it has a different key, cipher or"
                             + " hash{}. Compare the key files (totem.keyfile or /etc/corosync/authkey), then reload or"
@@ -116,6 +124,12 @@ public final class CryptoMismatch {
             }
         }
         return false;
+    }
+
+    /** Records the mismatch for the connectivity reports, and returns whether to log it. */
+    private boolean record(Host host) {
+        host.keyMismatch(loop.nanoTime());
+        return takeLine(host.id);
     }
 
     /** Returns true once a minute for each host. */

@@ -2,6 +2,7 @@ package carousel.knet.internal.data;
 
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.wire.Data;
+import carousel.knet.internal.wire.Relay;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -16,12 +17,18 @@ public final class FragmentWriter {
     private final CryptoSlots crypto;
     private ByteBuffer packets = ByteBuffer.allocateDirect(INITIAL_CAPACITY);
     private ByteBuffer plain = ByteBuffer.allocate(0);
+    private int relayTargetId;
     private int packetCount;
     private int packetSizeBytes;
 
     public FragmentWriter(int nodeId, CryptoSlots crypto) {
         this.nodeId = nodeId;
         this.crypto = crypto;
+    }
+
+    /** Makes the following messages relayed ones for this host (knet-connectivity 2.2). */
+    void relayTo(int hostId) {
+        relayTargetId = hostId;
     }
 
     /**
@@ -40,7 +47,8 @@ public final class FragmentWriter {
                     + " fragments, but the limit is " + Data.MAX_FRAGMENTS + ". Raise totem.knet_mtu.");
         }
         boolean isEncrypted = crypto.encryptsOutgoing();
-        int plainSize = Data.HEADER_BYTES + Math.min(length, dataMtuBytes);
+        int prefixBytes = relayTargetId == 0 ? 0 : Relay.HEADER_BYTES;
+        int plainSize = prefixBytes + Data.HEADER_BYTES + Math.min(length, dataMtuBytes);
         packetCount = count;
         packetSizeBytes = isEncrypted ? crypto.overhead().encryptedBytes(plainSize) : plainSize;
         reserve(count * packetSizeBytes, isEncrypted ? count * plainSize : 0);
@@ -48,11 +56,14 @@ public final class FragmentWriter {
         for (int i = 0; i < count; i++) {
             int start = i * dataMtuBytes;
             int size = Math.min(dataMtuBytes, length - start);
-            int at = i * plainSize;
+            int at = i * plainSize + prefixBytes;
+            if (prefixBytes != 0) {
+                Relay.put(target, at - prefixBytes, nodeId, relayTargetId);
+            }
             Data.put(target, at, nodeId, sequence, compressModel, broadcast, count, count == 1 ? 0 : i + 1, channel);
             target.put(at + Data.HEADER_BYTES, payload, payload.position() + start, size);
         }
-        target.limit(count * Data.HEADER_BYTES + length);
+        target.limit(count * (prefixBytes + Data.HEADER_BYTES) + length);
         if (!isEncrypted) {
             return true;
         }

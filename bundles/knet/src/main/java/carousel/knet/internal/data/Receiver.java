@@ -8,18 +8,23 @@ import carousel.api.loop.EventLoop;
 import carousel.knet.internal.CurrentSettings;
 import carousel.knet.internal.HandleCounters;
 import carousel.knet.internal.compression.Compression;
+import carousel.knet.internal.connectivity.ConnectivityMonitor;
 import carousel.knet.internal.crypto.CryptoMismatch;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.link.ControlSender;
 import carousel.knet.internal.link.Host;
 import carousel.knet.internal.link.HostTable;
+import carousel.knet.internal.link.LargePacketCheck;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
+import carousel.knet.internal.wire.Closing;
 import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.MtuProbe;
 import carousel.knet.internal.wire.PacketCheck;
 import carousel.knet.internal.wire.Ping;
+import carousel.knet.internal.wire.Relay;
+import carousel.knet.internal.wire.Report;
 import carousel.text.log.LogLimiter;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -35,6 +40,7 @@ public final class Receiver {
     private static final int MIN_DECRYPTED_CAPACITY_BYTES = 2048;
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
+    private final int nodeId;
     private final EventLoop loop;
     private final CurrentSettings settings;
     private final HostTable hosts;
@@ -49,6 +55,7 @@ public final class Receiver {
     private final LogLimiter dropLog = LogLimiter.every(Duration.ofSeconds(1));
     private final LogLimiter rejectLog = LogLimiter.every(Duration.ofSeconds(1));
     private final CryptoMismatch mismatch;
+    private final ConnectivityMonitor monitor;
     private ByteBuffer decrypted = ByteBuffer.allocate(0);
 
     public Receiver(
@@ -63,7 +70,9 @@ public final class Receiver {
             HandleCounters counters,
             KnetListener listener,
             Channels channels,
-            CryptoMismatch mismatch) {
+            CryptoMismatch mismatch,
+            ConnectivityMonitor monitor) {
+        nodeId = settings.get().hostId();
         this.loop = loop;
         this.settings = settings;
         this.hosts = hosts;
@@ -76,6 +85,7 @@ public final class Receiver {
         this.listener = listener;
         this.channels = channels;
         this.mismatch = mismatch;
+        this.monitor = monitor;
     }
 
     public void received(ByteBuffer packet, InetSocketAddress source) {
@@ -122,6 +132,7 @@ public final class Receiver {
 
     /** Counts a connection that a transport has rejected and logged. */
     public void connectionNotAuthentic(InetSocketAddress peer) {
+        mismatch.connectionRejected(peer);
         drop(DropReason.NOT_AUTHENTIC, "a connection with a different key", peer);
     }
 
@@ -151,8 +162,18 @@ public final class Receiver {
             case Header.TYPE_PING -> receivedPing(link, packet, at, length, source);
             case Header.TYPE_PONG -> receivedPong(link, packet, at, length, source);
             case Header.TYPE_PMTUD, Header.TYPE_PMTUD_REPLY -> receivedPmtud(link, packet, at, length, source);
+            case Header.TYPE_CLOSING -> receivedClosing(link, length, source);
             default -> dropIfMalformed(PacketCheck.BAD_TYPE, source);
         }
+    }
+
+    private void receivedClosing(Link link, int length, InetSocketAddress source) {
+        if (!monitor.isEnabled() || length != Closing.LENGTH) {
+            dropIfMalformed(PacketCheck.BAD_TYPE, source);
+            return;
+        }
+        link.counters.ping.received(length);
+        monitor.closingReceived(link);
     }
 
     /** Returns whether a link accepts a source address. Only a dynamic link can accept any address (knet-wire 3.2). */
@@ -178,22 +199,32 @@ public final class Receiver {
             return;
         }
         link.counters.ping.received(length);
-        link.host.pingReceived(
-                Ping.sequence(packet, at),
-                Ping.isTimed(packet, at),
-                Ping.nanoTime(packet, at),
-                Ping.isFromCarousel(packet, at));
+        applyPing(link.host, packet, at);
         control.pong(link, packet, at);
         long now = loop.nanoTime();
+        link.pingReceived(now);
         if (usesEarlyPings(link) && link.heartbeat.isEarlyPingDue(now)) {
             link.heartbeat.pingSent(now);
             control.ping(link, true);
         }
+        monitor.pingReceived(link, now);
+    }
+
+    private void applyPing(Host host, ByteBuffer packet, int at) {
+        boolean wasCapable = host.isCapable();
+        boolean hasRestarted = host.pingReceived(
+                Ping.sequence(packet, at),
+                Ping.isTimed(packet, at),
+                Ping.nanoTime(packet, at),
+                Ping.senderKind(packet, at));
+        if (hasRestarted || (wasCapable && !host.isCapable())) {
+            monitor.peerRestarted(host);
+        }
     }
 
     /**
-     * Whether pings follow each other at once, until the link is up. Among daemons a peer that was restarted has to wait as long as they make it: the ring
-     * would gather for it, and deliver nothing until they hear it.
+     * Returns whether each pong is followed immediately by the next ping until the link is up. Among daemons, a
+     * restarted peer gets no early pings, because the ring would stall until the daemons' links to it are up too.
      */
     private boolean usesEarlyPings(Link link) {
         return link.isNew() || (link.isPeerNew() && !hosts.isDaemonReachable());
@@ -208,10 +239,11 @@ public final class Receiver {
             return;
         }
         long now = loop.nanoTime();
+        link.pongReceived(now, Ping.nanoTime(packet, at), Ping.isResponderCapable(packet, at));
         switch (link.heartbeat.pongReceived(now, Ping.nanoTime(packet, at), link.isConnected())) {
             case ENOUGH -> linkStates.up(link);
             case COUNTED -> {
-                if (usesEarlyPings(link)) {
+                if (usesEarlyPings(link) || monitor.mayRecoverQuickly(link, now)) {
                     link.heartbeat.pingSent(now);
                     control.ping(link, true);
                 }
@@ -227,6 +259,8 @@ public final class Receiver {
         link.counters.pathMtu.received(length);
         if (Header.type(packet, at) == Header.TYPE_PMTUD) {
             control.pmtudReply(link, packet, at);
+        } else if (MtuProbe.onWireBytes(packet, at) == LargePacketCheck.SIZE_MARK) {
+            link.largePackets.passed();
         } else {
             link.pathMtu.replied(MtuProbe.onWireBytes(packet, at));
         }
@@ -243,6 +277,10 @@ public final class Receiver {
             return;
         }
         host.exitDetector.packetReceived();
+        if (Header.type(packet, at) != Header.TYPE_DATA && monitor.isEnabled() && link.isSwitchedOn()) {
+            receivedAddition(link, packet, at, length, source);
+            return;
+        }
         if (dropIfMalformed(Data.validate(packet, at, length), source)) {
             return;
         }
@@ -251,6 +289,75 @@ public final class Receiver {
             // As in libknet 1.27 and later, a pong followed by data brings the link up (knet-wire 3.3).
             linkStates.up(link);
         }
+        acceptData(host, packet, at, length, source);
+    }
+
+    /** Handles one of Carousel's own packet types (knet-connectivity 2). */
+    private void receivedAddition(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
+        int type = Header.type(packet, at);
+        if (type == Header.TYPE_RELAY) {
+            if (!dropIfMalformed(Relay.validate(packet, at, length), source)) {
+                receivedRelayed(link, packet, at, length, source);
+            }
+        } else if (!dropIfMalformed(
+                type == Header.TYPE_REPORT ? Report.validate(packet, at, length) : PacketCheck.BAD_TYPE, source)) {
+            link.counters.ping.received(length);
+            monitor.reportReceived(link.host, packet, at, length, false);
+        }
+    }
+
+    private void receivedRelayed(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
+        if (Relay.target(packet, at) != nodeId) {
+            forward(link, packet, at, length, source);
+            return;
+        }
+        int inner = at + Relay.HEADER_BYTES;
+        int innerLength = length - Relay.HEADER_BYTES;
+        Host origin = hosts.get(Header.node(packet, inner));
+        if (origin == null || origin == link.host || !origin.hasLinkSwitchedOn()) {
+            drop(DropReason.UNKNOWN_HOST, "relayed from an unknown or disabled host", source);
+            return;
+        }
+        if (!origin.isCapable() && origin.isResponding(loop.nanoTime())) {
+            drop(DropReason.NOT_ALLOWED, "relayed from a host that does not relay", source);
+            return;
+        }
+        origin.exitDetector.packetReceived();
+        countRelayed(link, packet, at, length);
+        switch (Header.type(packet, inner)) {
+            case Header.TYPE_DATA -> acceptData(origin, packet, inner, innerLength, source);
+            case Header.TYPE_REPORT -> monitor.reportReceived(origin, packet, inner, innerLength, true);
+            case Header.TYPE_PONG -> monitor.relayedPongReceived(origin, link.host, Ping.nanoTime(packet, inner));
+            default -> {
+                applyPing(origin, packet, inner);
+                control.pongThrough(link, origin, packet, inner);
+                monitor.relayedPingReceived(origin);
+            }
+        }
+    }
+
+    /** Forwards only packets that come directly from their origin, so that no packet can loop. */
+    private void forward(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
+        int inner = at + Relay.HEADER_BYTES;
+        Host target = hosts.get(Relay.target(packet, at));
+        Link secondHop = target != null && target != link.host && target.isCapable() ? target.active(0) : null;
+        if (secondHop == null || Header.node(packet, inner) != link.host.id) {
+            drop(DropReason.NO_ROUTE, "it cannot be relayed", source);
+            return;
+        }
+        countRelayed(link, packet, at, length);
+        control.forward(secondHop, packet, at, length);
+        if (Header.type(packet, inner) == Header.TYPE_PING) {
+            monitor.relayedPingReceived(secondHop.host);
+        }
+    }
+
+    private static void countRelayed(Link link, ByteBuffer packet, int at, int length) {
+        boolean isData = Header.type(packet, at + Relay.HEADER_BYTES) == Header.TYPE_DATA;
+        (isData ? link.counters.data : link.counters.ping).received(length);
+    }
+
+    private void acceptData(Host host, ByteBuffer packet, int at, int length, InetSocketAddress source) {
         if (!host.isReachable()) {
             drop(DropReason.NOT_REACHABLE, "host not reachable yet", source);
             return;

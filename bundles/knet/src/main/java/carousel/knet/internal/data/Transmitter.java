@@ -32,6 +32,9 @@ public final class Transmitter {
     private final HandleCounters counters;
     private final FragmentWriter fragments;
 
+    /** Writes the copy of a message for a relayed host, which has its own headers and fragment size. */
+    private final FragmentWriter relayFragments;
+
     public Transmitter(
             EventLoop loop,
             CurrentSettings settings,
@@ -42,7 +45,7 @@ public final class Transmitter {
             CryptoSlots crypto,
             ControlSender control,
             HandleCounters counters,
-            FragmentWriter fragments) {
+            int nodeId) {
         this.loop = loop;
         this.settings = settings;
         this.hosts = hosts;
@@ -52,7 +55,8 @@ public final class Transmitter {
         this.crypto = crypto;
         this.control = control;
         this.counters = counters;
-        this.fragments = fragments;
+        fragments = new FragmentWriter(nodeId, crypto);
+        relayFragments = new FragmentWriter(nodeId, crypto);
     }
 
     public void broadcast(ByteBuffer message, int channel) {
@@ -64,9 +68,10 @@ public final class Transmitter {
             }
             return;
         }
-        if (prepare(message, true, channel, canAllReceive(all, compression.transmitModelNumber()))) {
+        ByteBuffer payload = prepare(message, true, channel, canAllReceive(all, compression.transmitModelNumber()));
+        if (payload != null) {
             for (Host host : all) {
-                transmit(host);
+                transmit(host, payload, true, channel);
             }
         }
     }
@@ -83,15 +88,19 @@ public final class Transmitter {
     public void unicast(Host host, ByteBuffer message, int channel) {
         if (!host.isReachable()) {
             counters.drop(DropReason.NO_ROUTE);
-        } else if (prepare(message, false, channel, host.canReceive(compression.transmitModelNumber()))) {
-            transmit(host);
+            return;
+        }
+        ByteBuffer payload = prepare(message, false, channel, host.canReceive(compression.transmitModelNumber()));
+        if (payload != null) {
+            transmit(host, payload, false, channel);
         }
     }
 
-    private boolean prepare(ByteBuffer message, boolean broadcast, int channel, boolean mayCompress) {
+    /** Writes the packets of a message. Returns the possibly compressed payload, or null if nothing can be sent. */
+    private @Nullable ByteBuffer prepare(ByteBuffer message, boolean broadcast, int channel, boolean mayCompress) {
         if (!crypto.canTransmit()) {
             counters.drop(DropReason.NO_CRYPTO);
-            return false;
+            return null;
         }
         ByteBuffer payload = compression.compress(message, mayCompress);
         int number = sequence.next();
@@ -111,11 +120,14 @@ public final class Transmitter {
             counters.txCryptByteOverhead +=
                     fragments.packets().remaining() - payload.remaining() - (long) packets * Data.HEADER_BYTES;
         }
-        return written;
+        return written ? payload : null;
     }
 
-    private void transmit(Host host) {
-        if (!host.isReachable()) {
+    private void transmit(Host host, ByteBuffer payload, boolean broadcast, int channel) {
+        if (host.activeCount() == 0) {
+            if (host.relay.isInUse()) {
+                relay(host, payload, broadcast, channel);
+            }
             return;
         }
         switch (settings.get().policy()) {
@@ -133,11 +145,32 @@ public final class Transmitter {
         }
     }
 
+    /** Uses the safe minimum MTU, because the MTU of the second hop is unknown. */
+    private void relay(Host host, ByteBuffer payload, boolean broadcast, int channel) {
+        Link firstHop = host.relay.firstHop();
+        if (firstHop == null) {
+            counters.drop(DropReason.NO_ROUTE);
+            return;
+        }
+        relayFragments.relayTo(host.id);
+        int mtuBytes = crypto.overhead().safeMinimumDataMtu();
+        if (relayFragments.write(
+                payload, sequence.last(), compression.usedModelNumber(), broadcast, channel, mtuBytes)) {
+            send(firstHop, relayFragments);
+        } else {
+            counters.drop(DropReason.NO_CRYPTO);
+        }
+    }
+
     private void transmit(@Nullable Link link) {
         if (link != null) {
-            ByteBuffer packets = fragments.packets();
-            link.counters.data.sent(fragments.packetCount(), packets.remaining());
-            link.send(packets, fragments.packetSizeBytes());
+            send(link, fragments);
         }
+    }
+
+    private static void send(Link link, FragmentWriter writer) {
+        ByteBuffer packets = writer.packets();
+        link.counters.data.sent(writer.packetCount(), packets.remaining());
+        link.send(packets, writer.packetSizeBytes());
     }
 }

@@ -10,6 +10,7 @@ import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The open local addresses of a handle. All links with the same address and transport share one endpoint. */
@@ -20,6 +21,10 @@ public final class Endpoints {
     private final CryptoSlots crypto;
     private final InterfaceNumbers interfaces;
     private final int ipDscp;
+
+    /** Called for each link before its transport is released. */
+    private final Consumer<Link> beforeClosing;
+
     private final List<SharedEndpoint> endpoints = new ArrayList<>();
     private List<TransportProvider> providers = List.of();
     private @Nullable LinkKeys keys;
@@ -30,13 +35,15 @@ public final class Endpoints {
             LinkStates linkStates,
             CryptoSlots crypto,
             InterfaceNumbers interfaces,
-            int ipDscp) {
+            int ipDscp,
+            Consumer<Link> beforeClosing) {
         this.loop = loop;
         this.receiver = receiver;
         this.linkStates = linkStates;
         this.crypto = crypto;
         this.interfaces = interfaces;
         this.ipDscp = ipDscp;
+        this.beforeClosing = beforeClosing;
     }
 
     /** Rejects a link that would mix static and dynamic links on one local address (knet-wire 4.5). */
@@ -77,7 +84,7 @@ public final class Endpoints {
                     loop, receiver, linkStates, crypto, settings.transport(), settings.local(), interfaces, ipDscp);
             endpoints.add(endpoint);
             endpoint.useKeys(keys);
-            endpoint.useProviders(providers);
+            endpoint.useProviders(providers, beforeClosing);
         }
         endpoint.add(link);
     }
@@ -108,7 +115,7 @@ public final class Endpoints {
     public void useProviders(List<TransportProvider> available) {
         providers = available;
         for (SharedEndpoint endpoint : List.copyOf(endpoints)) {
-            endpoint.useProviders(available);
+            endpoint.useProviders(available, beforeClosing);
         }
     }
 }

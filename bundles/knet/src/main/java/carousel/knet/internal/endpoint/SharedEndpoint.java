@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,10 +133,11 @@ public final class SharedEndpoint implements TransportListener {
      * Keeps the current provider while it is available, because a change would interrupt the links. Otherwise selects
      * the one with the highest ranking.
      */
-    void useProviders(List<TransportProvider> available) {
+    void useProviders(List<TransportProvider> available, Consumer<Link> beforeClosing) {
         if (provider != null && available.contains(provider)) {
             return;
         }
+        links.forEach(beforeClosing);
         close();
         for (TransportProvider candidate : available) {
             if (candidate.name().equals(transport)) {
@@ -231,10 +233,12 @@ public final class SharedEndpoint implements TransportListener {
     @Override
     public void portClosed(TransportLink transportLink, String reason) {
         Link link = find(transportLink);
-        if (link != null && link.isConnected()) {
-            link.host.exitDetector.portClosed();
-        } else if (link != null) {
-            link.host.exitDetector.portClosedLate(link.number);
+        if (link != null && !link.isClosedByPeer) {
+            if (link.isConnected()) {
+                link.host.exitDetector.portClosed();
+            } else {
+                link.host.exitDetector.portClosedLate(link.number);
+            }
         }
         unreachable(transportLink, reason);
     }

@@ -2,22 +2,26 @@ package carousel.knet.internal.link;
 
 import carousel.api.knet.DropReason;
 import carousel.api.knet.Knet;
+import carousel.api.knet.Route;
 import carousel.api.loop.EventLoop;
 import carousel.knet.internal.HandleCounters;
 import carousel.knet.internal.compression.Compression;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.data.SequenceNumbers;
+import carousel.knet.internal.wire.Closing;
+import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.MtuProbe;
 import carousel.knet.internal.wire.Ping;
+import carousel.knet.internal.wire.Relay;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the control packets: pings, pongs, path MTU probes and their replies. */
+/** Sends the control packets: pings, pongs, path MTU probes, their replies, and Carousel's own types. */
 public final class ControlSender {
-    /** Fits the longest encrypted ping: 26 bytes padded to 32, a salt of 16 and an HMAC of 64. */
-    private static final int ENCRYPTED_CAPACITY_BYTES = 128;
+    /** Fits the longest relayed packet with its padding, salt and HMAC. */
+    private static final int ENCRYPTED_CAPACITY_BYTES = 1024;
 
     private final int nodeId;
     private final EventLoop loop;
@@ -26,8 +30,9 @@ public final class ControlSender {
     private final CryptoSlots crypto;
     private final Compression compression;
     private final HandleCounters counters;
-    private final ByteBuffer plain = ByteBuffer.allocateDirect(Ping.LENGTH);
+    private final ByteBuffer plain = ByteBuffer.allocateDirect(Relay.MAX_BYTES);
     private final ByteBuffer encrypted = ByteBuffer.allocateDirect(ENCRYPTED_CAPACITY_BYTES);
+    private boolean isCapable;
 
     public ControlSender(
             int nodeId,
@@ -46,11 +51,84 @@ public final class ControlSender {
         this.counters = counters;
     }
 
+    /** Sets whether pings show that this node reports and relays. */
+    public void setCapable(boolean capable) {
+        isCapable = capable;
+    }
+
     public void ping(Link link, boolean timed) {
-        plain.clear().order(ByteOrder.BIG_ENDIAN);
-        Ping.put(plain, 0, nodeId, link.number, loop.nanoTime(), sequence.last(), timed);
-        Ping.putCarouselMark(plain, 0);
+        long now = loop.nanoTime();
+        link.host.pingSent(link, now);
+        putPing(0, link.number, now, timed);
         send(link, plain, encrypted, link.counters.ping);
+    }
+
+    /** Pings a host through the node at the other end of a link. */
+    public void pingThrough(Link firstHop, Host target, long now, boolean timed) {
+        target.pingSent(null, now);
+        putPing(Relay.HEADER_BYTES, 0, now, timed);
+        sendThrough(firstHop, target, firstHop.counters.ping);
+    }
+
+    private void putPing(int at, int linkNumber, long now, boolean timed) {
+        plain.clear().limit(at + Ping.LENGTH).order(ByteOrder.BIG_ENDIAN);
+        Ping.put(plain, at, nodeId, linkNumber, now, sequence.last(), timed);
+        Ping.putCarouselMark(plain, at);
+        if (isCapable) {
+            Ping.putCapability(plain, at);
+        }
+    }
+
+    /** Responds to a relayed ping through the node at the other end of a link. */
+    public void pongThrough(Link firstHop, Host target, ByteBuffer ping, int at) {
+        copy(Relay.HEADER_BYTES, ping, at, Ping.LENGTH);
+        Header.convertToResponse(plain, Relay.HEADER_BYTES, Header.TYPE_PONG, nodeId);
+        sendThrough(firstHop, target, firstHop.counters.ping);
+    }
+
+    /** Sends a relayed packet on its second hop. */
+    public void forward(Link link, ByteBuffer packet, int at, int length) {
+        copy(0, packet, at, length);
+        boolean isData = Header.type(plain, Relay.HEADER_BYTES) == Header.TYPE_DATA;
+        sendThrough(link, link.host, isData ? link.counters.data : link.counters.ping);
+    }
+
+    /** Sends the report between position and limit over the route to a host. The buffer is not modified. */
+    public void report(Host target, ByteBuffer report) {
+        Link firstHop = target.route() == Route.RELAYED ? target.relay.firstHop() : null;
+        Link link = target.bestLink();
+        if (firstHop != null) {
+            copy(Relay.HEADER_BYTES, report, report.position(), report.remaining());
+            sendThrough(firstHop, target, firstHop.counters.ping);
+        } else if (link != null) {
+            copy(0, report, report.position(), report.remaining());
+            send(link, plain, encrypted, link.counters.ping);
+        }
+    }
+
+    /** Announces that a link is being closed. It is sent twice, because there is no later chance to repeat it. */
+    public void closing(Link link) {
+        for (int i = 0; i < 2; i++) {
+            plain.clear().limit(Closing.LENGTH).order(ByteOrder.BIG_ENDIAN);
+            Closing.put(plain, 0, nodeId, link.number);
+            send(link, plain, encrypted, link.counters.ping);
+        }
+    }
+
+    /** Sends a probe as long as a full data packet. */
+    public void probeDataMtu(Link link, int dataMtuBytes) {
+        probe(link, LargePacketCheck.SIZE_MARK, Data.HEADER_BYTES + dataMtuBytes);
+    }
+
+    private void sendThrough(Link link, Host target, TrafficCounter counter) {
+        Relay.put(plain, 0, nodeId, target.id);
+        send(link, plain, encrypted, counter);
+    }
+
+    /** Copies a packet to an offset of the send buffer, and ends the buffer after it. */
+    private void copy(int offset, ByteBuffer packet, int at, int length) {
+        plain.clear().limit(offset + length).order(ByteOrder.BIG_ENDIAN);
+        plain.put(offset, packet, at, length);
     }
 
     /** Sends an untimed ping on every enabled link. This precedes every 8191st data packet (knet-wire 2.4). */
@@ -62,16 +140,25 @@ public final class ControlSender {
                     ping(link, false);
                 }
             }
+            Link firstHop = host.relay.firstHop();
+            if (firstHop != null) {
+                pingThrough(firstHop, host, loop.nanoTime(), false);
+            }
         }
     }
 
     public void pong(Link link, ByteBuffer ping, int at) {
-        respond(link, ping, at, Header.TYPE_PONG, Ping.LENGTH, link.counters.pong);
+        putResponse(ping, at, Header.TYPE_PONG, Ping.LENGTH);
+        if (isCapable) {
+            Ping.putResponderCapability(plain, 0);
+        }
+        send(link, plain, encrypted, link.counters.pong);
     }
 
     public void pmtudReply(Link link, ByteBuffer probe, int at) {
         // libknet's statistics count probes but not replies
-        respond(link, probe, at, Header.TYPE_PMTUD_REPLY, MtuProbe.HEADER_BYTES, null);
+        putResponse(probe, at, Header.TYPE_PMTUD_REPLY, MtuProbe.HEADER_BYTES);
+        send(link, plain, encrypted, null);
     }
 
     /**
@@ -89,11 +176,9 @@ public final class ControlSender {
         send(link, packet, target, link.counters.pathMtu);
     }
 
-    private void respond(Link link, ByteBuffer request, int at, int type, int bytes, @Nullable TrafficCounter counter) {
-        plain.clear().limit(bytes).order(ByteOrder.BIG_ENDIAN);
-        plain.put(0, request, at, bytes);
+    private void putResponse(ByteBuffer request, int at, int type, int bytes) {
+        copy(0, request, at, bytes);
         Header.convertToResponse(plain, 0, type, nodeId);
-        send(link, plain, encrypted, counter);
     }
 
     private void send(Link link, ByteBuffer packet, ByteBuffer encryptionTarget, @Nullable TrafficCounter counter) {

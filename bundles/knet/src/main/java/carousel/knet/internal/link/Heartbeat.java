@@ -5,13 +5,14 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.transport.TransportLink;
 import carousel.knet.internal.compression.Compression;
+import carousel.knet.internal.connectivity.ConnectivityMonitor;
 
 /**
  * Periodically pings the links, marks unresponsive links as down (knet-wire 4.1, 4.2) and triggers path MTU discovery.
  */
 public final class Heartbeat {
     /** libknet's fixed tick: intervals are rounded up to it. */
-    static final long TICK_NANOS = 200_000_000L;
+    public static final long TICK_NANOS = 200_000_000L;
 
     private static final int TICKS_PER_ADJUSTMENT = 5;
 
@@ -20,11 +21,18 @@ public final class Heartbeat {
     private final LinkStates linkStates;
     private final ControlSender control;
     private final Compression compression;
+    private final ConnectivityMonitor monitor;
     private final LoopTimer timer;
     private int ticksToAdjustment = TICKS_PER_ADJUSTMENT;
 
     public Heartbeat(
-            EventLoop loop, HostTable hosts, LinkStates linkStates, ControlSender control, Compression compression) {
+            EventLoop loop,
+            HostTable hosts,
+            LinkStates linkStates,
+            ControlSender control,
+            Compression compression,
+            ConnectivityMonitor monitor) {
+        this.monitor = monitor;
         this.loop = loop;
         this.hosts = hosts;
         this.linkStates = linkStates;
@@ -67,6 +75,16 @@ public final class Heartbeat {
                 }
             }
         }
+        monitor.heartbeat();
+    }
+
+    /** Returns whether a link stays up although its timeout has expired (knet-connectivity 3). */
+    private boolean deservesMoreTime(Link link, boolean hasData, long now) {
+        if (!monitor.isEnabled() || !link.isConnected()) {
+            return false;
+        }
+        return link.pings.unansweredCount() < PingHistory.PINGS_TO_FAIL
+                || (hasData && !link.heartbeat.isSilentForTwoTimeouts(now));
     }
 
     private void check(Link link, long now, boolean adjust) {
@@ -87,7 +105,8 @@ public final class Heartbeat {
             link.heartbeat.pingSent(now);
             control.ping(link, true);
         }
-        if (link.heartbeat.isSilent(now)) {
+        boolean hasData = link.counters.data.pollReceived();
+        if (link.heartbeat.isSilent(now) && !deservesMoreTime(link, hasData, now)) {
             linkStates.down(link);
             transportLink.reconnect();
         }

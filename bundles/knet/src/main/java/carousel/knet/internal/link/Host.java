@@ -2,6 +2,8 @@ package carousel.knet.internal.link;
 
 import carousel.api.knet.Knet;
 import carousel.api.knet.LinkPolicy;
+import carousel.api.knet.PeerKind;
+import carousel.api.knet.Route;
 import carousel.knet.internal.HandleCounters;
 import carousel.knet.internal.compression.Compression;
 import carousel.knet.internal.data.DuplicateWindow;
@@ -21,11 +23,15 @@ public final class Host {
     /** A ping up to this much older than the newest one was delayed. If it is older, the peer's clock has restarted. */
     private static final long LATE_PING_NANOS = 10_000_000_000L;
 
+    private static final long KEY_MISMATCH_NANOS = 60_000_000_000L;
+
     public final int id;
     final String name;
     public final DuplicateWindow window = new DuplicateWindow();
     public final Reassembly reassembly;
     public final ProcessExitDetector exitDetector = new ProcessExitDetector();
+    public final SilenceClock silence = new SilenceClock();
+    public final RelayPath relay = new RelayPath();
 
     private final @Nullable Link[] links = new @Nullable Link[Knet.MAX_LINKS];
     private final @Nullable Link[] active = new @Nullable Link[Knet.MAX_LINKS];
@@ -37,6 +43,12 @@ public final class Host {
     private boolean pinged;
     private long newestPingNanos;
     private boolean isCarousel;
+
+    /** Unlike {@link #isCarousel}, this is kept while the peer is unreachable. */
+    private PeerKind kind = PeerKind.UNKNOWN;
+
+    private boolean hadKeyMismatch;
+    private long keyMismatchNanos;
 
     /** Whether the peer's current process has sent data. */
     private boolean hasSentData;
@@ -74,7 +86,114 @@ public final class Host {
     }
 
     public boolean isReachable() {
-        return activeCount > 0;
+        return activeCount > 0 || relay.isInUse();
+    }
+
+    /** Returns how data is sent to the peer. */
+    public Route route() {
+        if (activeCount > 0) {
+            return Route.DIRECT;
+        }
+        return relay.isInUse() ? Route.RELAYED : Route.NONE;
+    }
+
+    /** Returns the node that forwards the peer's data, or 0. */
+    public int relayId() {
+        Host via = relay.via();
+        return via != null && route() == Route.RELAYED ? via.id : 0;
+    }
+
+    /** Returns the link on which a report can best reach the peer, or null. Without a route, it is any enabled link. */
+    @Nullable
+    Link bestLink() {
+        if (activeCount > 0) {
+            return active[0];
+        }
+        for (Link link : links) {
+            if (link != null && link.isEnabled()) {
+                return link;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the pings of the route in use, or null if the peer has no enabled link. */
+    public @Nullable PingHistory routePings() {
+        if (route() == Route.RELAYED) {
+            return relay.pings();
+        }
+        Link link = bestLink();
+        return link == null ? null : link.pings;
+    }
+
+    /** Returns whether the peer responds on the route in use. */
+    public boolean isResponding(long now) {
+        PingHistory pings = routePings();
+        return pings != null && pings.isResponding(now);
+    }
+
+    /** Returns false if the administrator has disabled or removed all links to the peer. */
+    public boolean hasLinkSwitchedOn() {
+        for (Link link : links) {
+            if (link != null && link.isSwitchedOn()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Records a ping on a link, or through a relay if the link is null. */
+    void pingSent(@Nullable Link link, long now) {
+        (link == null ? relay.pings() : link.pings).sent(now);
+        if (isOnRoute(link)) {
+            silence.pingSent(now);
+        }
+    }
+
+    /** Records a pong on a path, and returns whether it is the first response to a known ping. */
+    public boolean pongReceived(PingHistory path, long now, long pingNanos) {
+        if (!path.answered(now, pingNanos)) {
+            return false;
+        }
+        long nextPingAgeNanos = isOnRoute(null) ? relay.pings().ageOfFirstPingAfter(now, pingNanos) : -1;
+        for (Link link : links) {
+            if (link != null && isOnRoute(link)) {
+                nextPingAgeNanos = Math.max(nextPingAgeNanos, link.pings.ageOfFirstPingAfter(now, pingNanos));
+            }
+        }
+        silence.answered(now, pingNanos, nextPingAgeNanos);
+        return true;
+    }
+
+    /** A lost ping on a spare path says nothing about the peer, so only pings on the route start a silence. */
+    private boolean isOnRoute(@Nullable Link link) {
+        return link == null ? activeCount == 0 : !isReachable() || isActive(link);
+    }
+
+    /** Returns the software that the peer last ran. */
+    public PeerKind kind() {
+        return kind;
+    }
+
+    /** Returns whether the peer understands Carousel's own packet types (knet-connectivity 1). */
+    public boolean isCapable() {
+        return kind == PeerKind.CAROUSEL;
+    }
+
+    /** Records that the peer has shown in a pong that it is capable, which may precede its next ping. */
+    public void markCapable() {
+        kind = PeerKind.CAROUSEL;
+    }
+
+    /** Records a packet from the peer's address that has a different key or encryption settings. */
+    public void keyMismatch(long now) {
+        hadKeyMismatch = true;
+        keyMismatchNanos = now;
+    }
+
+    /** Returns whether the peer is unreachable and has recently sent such a packet. */
+    public boolean hasKeyMismatch(long now) {
+        return hadKeyMismatch && !isReachable() && now - keyMismatchNanos < KEY_MISMATCH_NANOS;
     }
 
     /** Returns the number of links that the link policy has selected for sending. */
@@ -96,11 +215,21 @@ public final class Host {
         return false;
     }
 
-    /** Selects the active links according to the policy, in link order (knet-wire 2.7). */
+    /**
+     * Selects the active links according to the policy, in link order (knet-wire 2.7). An avoided link is selected only
+     * if there is no other path.
+     */
     void chooseActive(LinkPolicy policy) {
+        chooseActive(policy, false);
+        if (activeCount == 0 && !relay.isInUse()) {
+            chooseActive(policy, true);
+        }
+    }
+
+    private void chooseActive(LinkPolicy policy, boolean includeAvoided) {
         activeCount = 0;
         for (Link link : links) {
-            if (link == null || !link.isUsable()) {
+            if (link == null || !link.isUsable() || (link.isAvoided && !includeAvoided)) {
                 continue;
             }
             Link best = active[0];
@@ -136,24 +265,31 @@ public final class Host {
      * Updates the duplicate window from a ping's sequence number, which reveals a restart of the peer (knet-wire 3.7).
      *
      * @param sentNanos the peer's timestamp in the ping
-     * @param fromCarousel whether the ping has Carousel's mark
+     * @return whether the peer has restarted
      */
-    public void pingReceived(int sequence, boolean timed, long sentNanos, boolean fromCarousel) {
-        isCarousel = fromCarousel;
-        if (isLate(sentNanos)) {
-            return;
+    public boolean pingReceived(int sequence, boolean timed, long sentNanos, PeerKind senderKind) {
+        isCarousel = senderKind != PeerKind.COROSYNC;
+        boolean isLate = pinged && isOvertaken(sentNanos, newestPingNanos);
+        if (!isLate || senderKind != PeerKind.CAROUSEL) {
+            kind = senderKind;
+        }
+        if (isLate) {
+            // libknet 1.25 processes such a ping anyway. It then mistakes a late 0 for a restart, clears the window,
+            // and delivers duplicates from other active links.
+            return false;
         }
         pinged = true;
         newestPingNanos = sentNanos;
         if (timed) {
             // If the previous process exited before its next ping, all its pings carried the number 0. libknet misses
             // such a restart and drops the new process's data as duplicates.
-            boolean hasExitedEarly = fromCarousel && hasSentData && quietHeartbeats == HEARTBEATS_OF_DUPLICATES;
-            if (sequence == 0 && (lastTimedSequence != 0 || hasExitedEarly)) {
+            boolean hasExitedEarly = isCarousel && hasSentData && quietHeartbeats == HEARTBEATS_OF_DUPLICATES;
+            boolean hasRestarted = sequence == 0 && (lastTimedSequence != 0 || hasExitedEarly);
+            if (hasRestarted) {
                 restarted();
             }
             lastTimedSequence = sequence;
-            return;
+            return hasRestarted;
         }
         if (sequence != lastUntimedSequence) {
             lastUntimedSequence = sequence;
@@ -164,15 +300,13 @@ public final class Host {
         }
         reassembly.expire(window.reference());
         window.moveTo(sequence);
+        return false;
     }
 
-    /**
-     * Returns whether a newer ping has already arrived on another link. libknet 1.25 processes such a ping anyway. It
-     * then mistakes a late 0 for a restart, clears the window, and delivers duplicates from other active links.
-     */
-    private boolean isLate(long sentNanos) {
-        long ageNanos = newestPingNanos - sentNanos;
-        return pinged && ageNanos > 0 && ageNanos < LATE_PING_NANOS;
+    /** Returns whether a packet was delayed, given its time and the newest time seen, both on the peer's clock. */
+    public static boolean isOvertaken(long sentNanos, long newestNanos) {
+        long ageNanos = newestNanos - sentNanos;
+        return ageNanos > 0 && ageNanos < LATE_PING_NANOS;
     }
 
     void countHeartbeat() {
@@ -206,7 +340,7 @@ public final class Host {
     }
 
     /** Resets the receive state after a restart of the peer, so that new packets are not taken for duplicates. */
-    private void restarted() {
+    public void restarted() {
         resetWindow(0);
         hasSentData = false;
         for (Link link : links) {

@@ -19,6 +19,11 @@ public final class HostTable {
         return page == null ? null : page[id & 0xff];
     }
 
+    /** Returns the host with any id, even one that is out of range, or null. */
+    public @Nullable Host find(int id) {
+        return id < 0 || id > MAX_HOST_ID ? null : get(id);
+    }
+
     /** Returns a snapshot of all hosts in id order. The caller must not modify the array. */
     public Host[] all() {
         return all;

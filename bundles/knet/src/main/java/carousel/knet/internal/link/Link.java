@@ -3,6 +3,7 @@ package carousel.knet.internal.link;
 import carousel.api.knet.AccessRule;
 import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
+import carousel.api.knet.PathState;
 import carousel.api.transport.TransportLink;
 import carousel.knet.internal.crypto.CryptoOverhead;
 import carousel.knet.internal.endpoint.SharedEndpoint;
@@ -33,7 +34,15 @@ public final class Link {
     public final PathMtuDiscovery pathMtu;
     public final LinkCounters counters = new LinkCounters();
     public final LinkHeartbeat heartbeat;
-    final LinkMtu mtu = new LinkMtu();
+    public final LinkMtu mtu = new LinkMtu();
+    public final PingHistory pings = new PingHistory();
+    public final LargePacketCheck largePackets = new LargePacketCheck();
+
+    /** Whether data takes another path if there is one, although the link may be up (knet-connectivity 5). */
+    public boolean isAvoided;
+
+    /** Whether the peer has announced that it closes this link, and the link has not recovered since. */
+    public boolean isClosedByPeer;
 
     private final AccessList accessList;
     private LinkSettings settings;
@@ -53,6 +62,8 @@ public final class Link {
 
     private boolean isConnected;
     private boolean wasEverUp;
+    private boolean hasPingSinceResponse;
+    private long lastPingReceivedNanos;
 
     /** Whether the peer restarted while the link was down. In that case the link itself did not fail. */
     private boolean isPeerNew;
@@ -178,7 +189,7 @@ public final class Link {
     }
 
     /** Returns whether the link may carry data (knet-wire 2.7). */
-    boolean isUsable() {
+    public boolean isUsable() {
         return isEnabled() && isConnected && mtu.isValid();
     }
 
@@ -189,6 +200,53 @@ public final class Link {
      */
     public boolean isNew() {
         return isEnabled() && !wasEverUp;
+    }
+
+    /** Stops preferring the link until it has answered a series of pings. */
+    public void avoid() {
+        isAvoided = true;
+        pings.suspect();
+    }
+
+    /** Returns whether traffic should leave the link. */
+    public boolean isFailing(long now) {
+        return pings.isFailing(now) || largePackets.isBlocked();
+    }
+
+    /** Returns whether the link is healthy enough to carry the traffic of a failing path. */
+    public boolean canTakeOver(long now) {
+        return isUsable() && !isAvoided && !isFailing(now) && pings.lossPercent(now) < PingHistory.HIGH_LOSS_PERCENT;
+    }
+
+    /** Returns whether the path drops large packets without reporting an error. */
+    public boolean dropsLargePackets() {
+        return mtu.isLimitSilent() || largePackets.isBlocked();
+    }
+
+    /** Records a ping from the peer. */
+    public void pingReceived(long now) {
+        hasPingSinceResponse |= pings.isOverdue(now);
+        lastPingReceivedNanos = now;
+    }
+
+    /** Records a pong from the peer. */
+    public void pongReceived(long now, long pingNanos, boolean isPeerCapable) {
+        hasPingSinceResponse = false;
+        if (host.pongReceived(pings, now, pingNanos) && isPeerCapable) {
+            host.markCapable();
+        }
+    }
+
+    /** Returns the state for reports. */
+    public PathState state(long now) {
+        if (!hasOpenEndpoint()) {
+            return PathState.DISABLED;
+        }
+        if (pings.isResponding(now) && (isConnected || !pings.isOverdue(now))) {
+            return PathState.UP;
+        }
+        boolean isReceiving = hasPingSinceResponse && now - lastPingReceivedNanos < 3 * heartbeat.pingPeriodNanos();
+        return isReceiving ? PathState.RECEIVE_ONLY : PathState.SILENT;
     }
 
     void peerRestarted() {
@@ -204,6 +262,7 @@ public final class Link {
         isPeerNew = false;
         wasEverUp = true;
         heartbeat.wentUp();
+        pings.forgetLosses();
         counters.wentUp(now);
     }
 

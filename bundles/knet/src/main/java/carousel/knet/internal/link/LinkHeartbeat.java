@@ -116,6 +116,16 @@ public final class LinkHeartbeat {
         return hasReceivedPong && now - lastPongNanos >= adjustedTimeoutMicros * NANOS_PER_MICRO;
     }
 
+    /** Returns whether pongs have stopped for longer than twice the timeout. */
+    boolean isSilentForTwoTimeouts(long now) {
+        return now - lastPongNanos >= 2 * adjustedTimeoutNanos();
+    }
+
+    /** Returns the real time between regular pings, which is at most one tick longer than the interval. */
+    long pingPeriodNanos() {
+        return pingIntervalNanos + Heartbeat.TICK_NANOS;
+    }
+
     /** Lowers the timeout multiplier and recalculates the timeout. Called once per second. */
     void adjustTimeout() {
         backoff = Math.max(1, backoff - 1);

@@ -3,10 +3,11 @@ package carousel.knet.internal.link;
 import carousel.knet.internal.crypto.CryptoOverhead;
 
 /** The data MTU of one link (knet-wire 5.2). {@link PathMtuDiscovery} determines it. */
-final class LinkMtu {
+public final class LinkMtu {
     private int dataMtuBytes;
     private boolean isKnown;
     private boolean isValid = true;
+    private boolean isLimitSilent;
 
     /** Resets the MTU to that of a link that has never been probed. */
     void reset(int minimumBytes) {
@@ -33,6 +34,15 @@ final class LinkMtu {
         isKnown = false;
     }
 
+    void setLimitSilent(boolean isSilent) {
+        isLimitSilent = isSilent;
+    }
+
+    /** Returns whether longer packets are lost without an error, as on a path with an MTU black hole. */
+    boolean isLimitSilent() {
+        return isLimitSilent;
+    }
+
     /** Returns whether the MTU is large enough to carry data. */
     boolean isValid() {
         return isValid;
@@ -43,7 +53,7 @@ final class LinkMtu {
     }
 
     /** Returns the most recent value, even if it is no longer trusted. */
-    int dataMtuBytes() {
+    public int dataMtuBytes() {
         return dataMtuBytes;
     }
 

@@ -131,6 +131,34 @@ public final class LinkStates {
         updateDataMtu();
     }
 
+    /** Applies a change of the links that are avoided, or of the relay. */
+    public void routeChanged(Host host) {
+        selectActiveLinks(host, false);
+    }
+
+    /** Lowers the MTU of a link that drops full packets, or blocks the link if that is impossible. */
+    public void largePacketsLost(Link link) {
+        boolean canShrink =
+                !settings.isMtuManual() && dataMtuBytes > crypto.overhead().safeMinimumDataMtu();
+        if (!link.largePackets.isBlocked()) {
+            LOG.warn(
+                    "pmtud: host: {} link: {} answers pings but drops packets with {} bytes of data; {}."
+                            + " Check the MTU of the interfaces and switches on the path",
+                    link.host.id,
+                    link.number,
+                    dataMtuBytes,
+                    canShrink ? "sending smaller packets" : "using another path if there is one");
+        }
+        if (canShrink) {
+            link.largePackets.restart();
+            link.mtu.setLimitSilent(true);
+            restartMtuDiscovery(link);
+            updateDataMtu();
+        } else {
+            link.largePackets.block();
+        }
+    }
+
     /** Selects a host's active links again after one became usable or unusable, and notifies the listener. */
     public void usableLinksChanged(Host host) {
         selectActiveLinks(host, true);
@@ -163,7 +191,7 @@ public final class LinkStates {
                         best.number,
                         best.settings().priority());
             }
-        } else {
+        } else if (host.activeCount() > 0) {
             LOG.info("host: host: {} has {} active links", host.id, host.activeCount());
         }
         updateDataMtu();

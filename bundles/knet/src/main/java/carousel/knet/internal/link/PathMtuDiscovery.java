@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * that silently drops large packets. This class uses a short timeout, and confirms only the final result with the full
  * ("patient") timeout. If the smallest unanswered size then passes, the peer is merely slow, and the search restarts
  * with the full timeout for every probe.
+ *
+ * <p>A lost probe must not be mistaken for a limit, because an MTU below the safe minimum blocks the link until the
+ * next search. So a probe with the full timeout is sent several times if its size should pass or pings are being lost.
  */
 public final class PathMtuDiscovery {
     private enum State {
@@ -33,6 +36,7 @@ public final class PathMtuDiscovery {
     /** Enough for two binary searches, with a margin. */
     private static final int MAX_ATTEMPTS = 50;
 
+    private static final int COPIES_OF_DOUBTFUL_PROBE = 12;
     private static final int MAX_ON_WIRE_BYTES = 65_535;
 
     /** The short timeout. A peer that answers pings answers a probe within this time plus a few round trips. */
@@ -60,6 +64,15 @@ public final class PathMtuDiscovery {
     private int badBytes;
     private int onWireBytes;
     private int attempts;
+    private int copiesLeft;
+    private long copyIntervalNanos;
+
+    /** The result of the previous search, or the size that every network must carry if that is larger. */
+    private int expectedBytes = CryptoOverhead.IPV4_MINIMUM_BYTES;
+
+    /** Whether {@link #badBytes} failed by a timeout and not by an error. */
+    private boolean isBadSilent;
+
     private int reportedMtuBytes;
     private boolean usesFullTimeout;
 
@@ -96,7 +109,8 @@ public final class PathMtuDiscovery {
         if (state != State.IDLE || settings.isMtuManual() || !owner.isConnected() || !owner.heartbeat.hasSentPing()) {
             return;
         }
-        if (forced || !succeededBefore || now - lastSuccessNanos >= settings.pmtudIntervalNanos()) {
+        boolean isPeriodOver = now - lastSuccessNanos >= settings.pmtudIntervalNanos();
+        if (forced || !succeededBefore || (isPeriodOver && !owner.pings.isSuspect())) {
             forced = false;
             link = owner;
             goodBytes = crypto.overhead().encryptedBytes(Ping.LENGTH) + owner.headersBytes();
@@ -109,6 +123,7 @@ public final class PathMtuDiscovery {
     private void probeMaximum(Link owner) {
         badBytes = 0;
         isBadCertain = true;
+        isBadSilent = false;
         onWireBytes = MAX_ON_WIRE_BYTES;
         probe(owner, State.PROBING);
     }
@@ -138,6 +153,8 @@ public final class PathMtuDiscovery {
     private void found(Link owner) {
         state = State.IDLE;
         succeededBefore = true;
+        expectedBytes = Math.max(goodBytes, CryptoOverhead.IPV4_MINIMUM_BYTES);
+        owner.mtu.setLimitSilent(isBadSilent);
         lastSuccessNanos = loop.nanoTime();
         linkStates.mtuFound(owner, crypto.overhead().dataMtu(goodBytes - owner.headersBytes()));
     }
@@ -169,6 +186,16 @@ public final class PathMtuDiscovery {
         if (owner == null || state == State.IDLE) {
             return;
         }
+        if (owner.pings.isFailing(loop.nanoTime())) {
+            abort(); // the probes are lost or late regardless of their size
+            force();
+            return;
+        }
+        if (state != State.TOO_LONG && copiesLeft > 0) {
+            sendCopy(owner);
+            return;
+        }
+        isBadSilent = state != State.TOO_LONG;
         if (state == State.CONFIRMING) {
             found(owner);
             return;
@@ -196,11 +223,22 @@ public final class PathMtuDiscovery {
         }
         attempts++;
         CryptoOverhead overhead = crypto.overhead();
-        int plainBytes = overhead.dataMtu(onWireBytes - owner.headersBytes()) + Header.MAX_BYTES;
-        onWireBytes = overhead.encryptedBytes(plainBytes) + owner.headersBytes();
+        onWireBytes = overhead.encryptedBytes(plainBytes(owner)) + owner.headersBytes();
         state = newState;
-        timer.start(timeoutNanos(owner));
-        control.probe(owner, onWireBytes, plainBytes);
+        boolean isDoubtful = onWireBytes <= expectedBytes || owner.pings.lossPercent(loop.nanoTime()) > 0;
+        copiesLeft = isDoubtful && (usesFullTimeout || state == State.CONFIRMING) ? COPIES_OF_DOUBTFUL_PROBE : 1;
+        copyIntervalNanos = timeoutNanos(owner) / copiesLeft;
+        sendCopy(owner);
+    }
+
+    private void sendCopy(Link owner) {
+        copiesLeft--;
+        timer.start(copyIntervalNanos);
+        control.probe(owner, onWireBytes, plainBytes(owner));
+    }
+
+    private int plainBytes(Link owner) {
+        return crypto.overhead().dataMtu(onWireBytes - owner.headersBytes()) + Header.MAX_BYTES;
     }
 
     private boolean isFinished() {

@@ -58,6 +58,11 @@ public final class ProcessExitDetector {
         }
     }
 
+    /** Disregards earlier reports, because the peer has announced that it closes a port and keeps running. */
+    public void closingAnnounced() {
+        heartbeatsSinceClosed = 0;
+    }
+
     /** Records that the peer's last link went down or its first link came up. */
     void reachabilityChanged(boolean isReachable) {
         heartbeatsLeft = !isReachable && heartbeatsSinceClosed > 0 ? HEARTBEATS_OF_SILENCE : 0;

@@ -8,6 +8,7 @@ public final class TrafficCounter {
     private long txBytes;
     private long rxPackets;
     private long rxBytes;
+    private long polledRxPackets;
 
     public void sent(int packets, int bytes) {
         txPackets += packets;
@@ -19,7 +20,15 @@ public final class TrafficCounter {
         rxBytes += bytes;
     }
 
+    /** Returns whether a packet has been received since the previous call. */
+    boolean pollReceived() {
+        boolean hasReceived = rxPackets != polledRxPackets;
+        polledRxPackets = rxPackets;
+        return hasReceived;
+    }
+
     void clear() {
+        polledRxPackets = 0;
         txPackets = 0;
         txBytes = 0;
         rxPackets = 0;

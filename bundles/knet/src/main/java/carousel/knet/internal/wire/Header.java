@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  * 0 version | 1 type | 2 node (2) | 4 pad1, the highest version in newer libknet | 5 pad2
  * </pre>
  *
- * <p>In all packets except data packets, the link number follows the header.
+ * <p>If the highest bit of the type is set, the link number follows the header.
  */
 public final class Header {
     /** The only protocol version. */
@@ -17,6 +17,15 @@ public final class Header {
 
     /** User data. */
     public static final int TYPE_DATA = 0x00;
+    /** A packet that travels through a third node. Only Carousel knows this type (knet-connectivity 2). */
+    public static final int TYPE_RELAY = 0x10;
+
+    /** A node's measurements of its peers. Only Carousel knows this type. */
+    public static final int TYPE_REPORT = 0x11;
+
+    /** The announcement that a link is being closed. Only Carousel knows this type. */
+    public static final int TYPE_CLOSING = 0x90;
+
     /** A heartbeat. */
     public static final int TYPE_PING = 0x81;
     /** The response to a heartbeat. */

@@ -2,7 +2,7 @@ package carousel.knet.internal.wire;
 
 import java.nio.ByteBuffer;
 
-/** Validates and describes knet packets of any type. */
+/** Validates and describes knet packets of any type that libknet knows. */
 public final class KnetPacket {
     private KnetPacket() {}
 

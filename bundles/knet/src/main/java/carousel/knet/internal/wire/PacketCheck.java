@@ -23,6 +23,10 @@ public enum PacketCheck {
     BAD_PING_LENGTH("a ping or pong without exactly 26 bytes"),
     /** A path MTU probe or reply that is too short to contain the size field. */
     TRUNCATED_PROBE("a path MTU packet shorter than 9 bytes"),
+    /** A relayed packet that is too long, or contains a packet that cannot be relayed. */
+    BAD_RELAY("a relayed packet with an invalid length or content"),
+    /** A report with a wrong length or an unknown code. */
+    BAD_REPORT("a report with an invalid length or value"),
     /** A fragment whose fragment count differs from that of earlier fragments. */
     OTHER_FRAGMENT_COUNT("fragments disagree about their count"),
     /** A fragment, other than the last, whose size differs from that of earlier fragments. */

@@ -1,5 +1,6 @@
 package carousel.knet.internal.wire;
 
+import carousel.api.knet.PeerKind;
 import java.nio.ByteBuffer;
 
 /**
@@ -28,6 +29,15 @@ public final class Ping {
     public static final int LENGTH = 26;
 
     private static final int CAROUSEL_MARK = 'C' << 24 | 'r' << 16 | 's' << 8 | 'l';
+
+    /** The highest byte of the seconds. It has no effect on {@link #nanoTime}, where it overflows completely. */
+    private static final int LEVEL_OFFSET = TIME_OFFSET + Long.BYTES - 1;
+
+    private static final byte LEVEL = 1;
+
+    /** Set in the level byte of a pong by a capable responder. */
+    private static final int CAPABLE_RESPONDER = 0x40;
+
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private Ping() {}
@@ -58,9 +68,34 @@ public final class Ping {
         return buffer.getInt(at + MARK_OFFSET) == CAROUSEL_MARK;
     }
 
+    /** Marks the ping as sent by a node that reports and relays (knet-connectivity 1). */
+    public static void putCapability(ByteBuffer buffer, int at) {
+        buffer.put(at + LEVEL_OFFSET, LEVEL);
+    }
+
+    /** Marks a pong as sent by a node that reports and relays. Other nodes must get their time back unchanged. */
+    public static void putResponderCapability(ByteBuffer buffer, int at) {
+        if (senderKind(buffer, at) == PeerKind.CAROUSEL) {
+            buffer.put(at + LEVEL_OFFSET, (byte) (buffer.get(at + LEVEL_OFFSET) | CAPABLE_RESPONDER));
+        }
+    }
+
+    /** Returns whether a pong has the mark of {@link #putResponderCapability}. */
+    public static boolean isResponderCapable(ByteBuffer buffer, int at) {
+        return buffer.get(at + LEVEL_OFFSET) > CAPABLE_RESPONDER;
+    }
+
+    /** Returns the software that sent the ping. */
+    public static PeerKind senderKind(ByteBuffer buffer, int at) {
+        if (!isFromCarousel(buffer, at)) {
+            return PeerKind.COROSYNC;
+        }
+        return buffer.get(at + LEVEL_OFFSET) >= LEVEL ? PeerKind.CAROUSEL : PeerKind.OLDER_CAROUSEL;
+    }
+
     /** Returns the seconds of the sender's timestamp. */
     public static long seconds(ByteBuffer buffer, int at) {
-        return Long.reverseBytes(buffer.getLong(at + TIME_OFFSET));
+        return Long.reverseBytes(buffer.getLong(at + TIME_OFFSET)) << Byte.SIZE >> Byte.SIZE;
     }
 
     /** Returns the nanoseconds of the sender's timestamp. */

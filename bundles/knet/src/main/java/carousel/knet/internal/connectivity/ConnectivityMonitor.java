@@ -1,0 +1,320 @@
+package carousel.knet.internal.connectivity;
+
+import carousel.api.knet.Connectivity;
+import carousel.api.knet.ConnectivitySettings;
+import carousel.api.knet.ConnectivityView;
+import carousel.api.knet.KnetListener;
+import carousel.api.knet.NodeReport;
+import carousel.api.knet.Route;
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.knet.internal.link.ControlSender;
+import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.HostTable;
+import carousel.knet.internal.link.Link;
+import carousel.knet.internal.link.LinkStates;
+import carousel.knet.internal.link.PingHistory;
+import carousel.knet.internal.wire.Report;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives probing, routing and reporting. While all paths are healthy, it runs only with the heartbeat. Otherwise it has
+ * its own faster timer.
+ */
+public final class ConnectivityMonitor implements Connectivity {
+    static final long TICK_NANOS = 100_000_000L;
+
+    /** A peer is watched from this length of silence on. A single lost ping does not reach it. */
+    private static final long WATCH_FROM_NANOS = 250_000_000L;
+
+    /** A call of {@link #probeAll} keeps silent peers watched for this long. */
+    private static final long REQUEST_NANOS = 1_000_000_000L;
+
+    private final int nodeId;
+    private final EventLoop loop;
+    private final HostTable hosts;
+    private final ControlSender control;
+    private final KnetListener listener;
+    private final PauseDetector pauses;
+    private final PeerReports reports;
+    private final Prober prober;
+    private final Router router;
+    private final Reporter reporter;
+    private final LoopTimer timer;
+    private ConnectivitySettings settings = ConnectivitySettings.OFF;
+    private long requestNanos;
+    private boolean hasNews;
+    private boolean needsReset;
+    private boolean isClosed;
+
+    /** Creates a monitor that is disabled. */
+    public ConnectivityMonitor(
+            int nodeId,
+            EventLoop loop,
+            HostTable hosts,
+            LinkStates linkStates,
+            ControlSender control,
+            KnetListener listener) {
+        this.nodeId = nodeId;
+        this.loop = loop;
+        this.hosts = hosts;
+        this.control = control;
+        this.listener = listener;
+        pauses = new PauseDetector(hosts);
+        reports = new PeerReports(nodeId, hosts);
+        prober = new Prober(hosts, linkStates, control);
+        router = new Router(hosts, linkStates, control, reports);
+        reporter = new Reporter(nodeId, loop.nanoTime(), hosts, control, pauses);
+        timer = loop.newTimer(this::tick);
+        requestNanos = loop.nanoTime() - REQUEST_NANOS;
+    }
+
+    /** Returns whether the node probes, reports and relays. */
+    public boolean isEnabled() {
+        return settings.enabled() && !isClosed;
+    }
+
+    /** Runs the checks that accompany each heartbeat. */
+    public void heartbeat() {
+        pauses.check(loop.nanoTime());
+        if (needsReset) {
+            needsReset = false;
+            for (Host host : hosts.all()) {
+                router.reset(host);
+            }
+        }
+        if (!timer.isRunning()) {
+            tick();
+        }
+    }
+
+    private void tick() {
+        if (!isEnabled()) {
+            return;
+        }
+        long now = loop.nanoTime();
+        pauses.check(now);
+        long watchNanos = 2 * TimeUnit.MILLISECONDS.toNanos(settings.tokenMillis());
+        boolean isBusy = false;
+        for (Host host : hosts.all()) {
+            long silenceNanos = host.silence.wallNanos(now);
+            boolean isWatched = silenceNanos >= WATCH_FROM_NANOS
+                    && (silenceNanos < watchNanos || now - requestNanos < REQUEST_NANOS);
+            isBusy |= prober.tick(host, now, isWatched);
+            isBusy |= router.tick(host, now, watchNanos);
+            reporter.observe(host, now, isWatched);
+        }
+        if (reporter.tick(now) || isBusy) {
+            wake();
+        }
+        if (isBusy || hasNews) {
+            hasNews = false;
+            listener.connectivityChanged();
+        }
+    }
+
+    private void wake() {
+        if (isEnabled() && !timer.isRunning()) {
+            timer.start(TICK_NANOS);
+        }
+    }
+
+    /** Handles a ping. On a link that is down, it shows that the link may work again. */
+    public void pingReceived(Link link, long now) {
+        if (isEnabled() && link.isEnabled() && !link.isConnected()) {
+            prober.ping(link, now, TICK_NANOS);
+        }
+    }
+
+    /** Returns whether a link that is down may follow each pong with the next ping. */
+    public boolean mayRecoverQuickly(Link link, long now) {
+        return isEnabled() && prober.mayRecoverQuickly(link.host, now);
+    }
+
+    /** Handles a ping to or from a host that is relayed because its sender has lost a direct path. */
+    public void relayedPingReceived(Host host) {
+        if (!host.relay.isInUse()) {
+            prober.probe(host, loop.nanoTime());
+            wake();
+        }
+    }
+
+    /** Handles a pong of a host that another node has forwarded. */
+    public void relayedPongReceived(Host host, Host via, long pingNanos) {
+        router.pongReceived(host, via, loop.nanoTime(), pingNanos);
+    }
+
+    /** Stores a valid report. */
+    public void reportReceived(Host host, ByteBuffer packet, int at, int length, boolean isRelayed) {
+        boolean hasRestarted =
+                reports.store(host, Report.sender(packet, at), Report.entries(packet, at, length), loop.nanoTime());
+        if (hasRestarted) {
+            reporter.forget(host);
+            if (isRelayed) {
+                host.restarted(); // the first pings of the new process, which reveal a restart, were not relayed
+            }
+        }
+        hasNews = true;
+        wake();
+    }
+
+    /** Forgets the reports of a peer's earlier process, and sends the new process a complete report. */
+    public void peerRestarted(Host host) {
+        reports.forget(host.id);
+        reporter.forget(host);
+    }
+
+    /** Moves the traffic off a link that the peer is about to close. */
+    public void closingReceived(Link link) {
+        router.closingReceived(link);
+        wake();
+    }
+
+    /** Notifies the peer that a link is about to be closed while this node keeps running. */
+    public void announceClosing(Link link) {
+        if (isEnabled() && link.host.isCapable()) {
+            control.closing(link);
+        }
+    }
+
+    /** Forgets a host that has been removed from the table. */
+    public void hostRemoved(Host removed) {
+        reports.remove(removed.id);
+        reporter.forget(removed);
+        router.stopRelaying(removed);
+        for (Host host : hosts.all()) {
+            if (host.relay.via() == removed) {
+                router.stopRelaying(host);
+            }
+        }
+    }
+
+    /** Stops the monitor permanently. */
+    public void close() {
+        isClosed = true;
+        timer.cancel();
+    }
+
+    @Override
+    public void configure(ConnectivitySettings changed) {
+        if (settings.enabled() && !changed.enabled()) {
+            needsReset = true; // changing routes here would call the listener
+            reports.clear();
+        }
+        settings = changed;
+        reporter.configure(changed);
+        control.setCapable(changed.enabled());
+    }
+
+    @Override
+    public void probeAll() {
+        if (!isEnabled()) {
+            return;
+        }
+        long now = loop.nanoTime();
+        requestNanos = now;
+        for (Host host : hosts.all()) {
+            prober.checkLargePackets(host, now);
+            prober.probe(host, now);
+            router.probe(host, now);
+        }
+        wake();
+    }
+
+    @Override
+    public boolean isCapable(int hostId) {
+        Host host = hosts.find(hostId);
+        return host != null && host.isCapable();
+    }
+
+    @Override
+    public Route route(int hostId) {
+        Host host = hosts.find(hostId);
+        return host == null ? Route.NONE : host.route();
+    }
+
+    @Override
+    public long unansweredNanos(int hostId) {
+        Host host = hosts.find(hostId);
+        return host == null ? 0 : host.silence.runningNanos(checkedTime());
+    }
+
+    @Override
+    public long unansweredWallNanos(int hostId) {
+        Host host = hosts.find(hostId);
+        return host == null ? 0 : host.silence.wallNanos(loop.nanoTime());
+    }
+
+    @Override
+    public long roundTripNanos(int hostId) {
+        PingHistory pings = pingsOf(hostId);
+        return pings == null ? 0 : pings.roundTripNanos();
+    }
+
+    @Override
+    public int lossPercent(int hostId) {
+        PingHistory pings = pingsOf(hostId);
+        return pings == null ? 0 : pings.lossPercent(loop.nanoTime());
+    }
+
+    private @Nullable PingHistory pingsOf(int hostId) {
+        Host host = hosts.find(hostId);
+        return host == null ? null : host.routePings();
+    }
+
+    @Override
+    public long sinceOwnPauseNanos() {
+        return pauses.sinceLastNanos(checkedTime());
+    }
+
+    @Override
+    public long reportAgeNanos(int observerId, int hostId) {
+        return reports.ageNanos(observerId, hostId, loop.nanoTime());
+    }
+
+    @Override
+    public long reportedUnansweredNanos(int observerId, int hostId) {
+        return reports.unansweredNanos(observerId, hostId);
+    }
+
+    @Override
+    public void publish(ByteBuffer note) {
+        if (note.remaining() > MAX_NOTE_BYTES) {
+            throw new IllegalArgumentException(
+                    "The note has " + note.remaining() + " bytes, expected at most " + MAX_NOTE_BYTES + ".");
+        }
+        if (reporter.publish(note)) {
+            wake();
+        }
+    }
+
+    @Override
+    public ByteBuffer note(int hostId) {
+        return reports.note(hostId);
+    }
+
+    @Override
+    public long noteAgeNanos(int hostId) {
+        return reports.noteAgeNanos(hostId, loop.nanoTime());
+    }
+
+    @Override
+    public ConnectivityView view() {
+        long now = checkedTime();
+        List<NodeReport> rows = new ArrayList<>();
+        rows.add(reporter.snapshot(now));
+        rows.addAll(reports.snapshot(now));
+        return new ConnectivityView(nodeId, rows);
+    }
+
+    /** Returns the time, after accounting for a pause that the heartbeat has not noticed yet. */
+    private long checkedTime() {
+        long now = loop.nanoTime();
+        pauses.check(now);
+        return now;
+    }
+}

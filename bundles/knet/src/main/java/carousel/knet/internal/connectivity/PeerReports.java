@@ -1,0 +1,135 @@
+package carousel.knet.internal.connectivity;
+
+import carousel.api.knet.NodeReport;
+import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.HostTable;
+import carousel.knet.internal.wire.Report;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The last reports of the peers. Only entries on configured nodes are kept, which bounds the memory. */
+final class PeerReports {
+    private static final ByteBuffer NO_NOTE = ByteBuffer.allocate(0).asReadOnlyBuffer();
+
+    private record Received(Report.Entry entry, long arrivalNanos) {}
+
+    private static final class Row {
+        final Map<Integer, Received> entries = new TreeMap<>();
+        Report.Sender sender;
+        long arrivalNanos;
+
+        Row(Report.Sender sender) {
+            this.sender = sender;
+        }
+    }
+
+    private final int nodeId;
+    private final HostTable hosts;
+    private final Map<Integer, Row> rows = new TreeMap<>();
+
+    PeerReports(int nodeId, HostTable hosts) {
+        this.nodeId = nodeId;
+        this.hosts = hosts;
+    }
+
+    /**
+     * Stores a report unless a newer one has overtaken it.
+     *
+     * @return whether the stored report came from an earlier process of the peer
+     */
+    boolean store(Host observer, Report.Sender sender, List<Report.Entry> entries, long now) {
+        Row row = rows.get(observer.id);
+        if (row != null && Host.isOvertaken(sender.timeNanos(), row.sender.timeNanos())) {
+            return false;
+        }
+        boolean hasRestarted = row != null && row.sender.startNanos() != sender.startNanos();
+        if (row == null || hasRestarted) {
+            row = new Row(sender);
+            rows.put(observer.id, row);
+        }
+        row.sender = sender;
+        row.arrivalNanos = now;
+        for (Report.Entry entry : entries) {
+            int subject = entry.peer().nodeId();
+            if (subject != observer.id && (subject == nodeId || hosts.get(subject) != null)) {
+                row.entries.put(subject, new Received(entry, now));
+            }
+        }
+        return hasRestarted;
+    }
+
+    /** Forgets the reports of a peer. */
+    void forget(int observerId) {
+        rows.remove(observerId);
+    }
+
+    /** Forgets the reports of a host and those about it. */
+    void remove(int hostId) {
+        forget(hostId);
+        rows.values().forEach(row -> row.entries.remove(hostId));
+    }
+
+    void clear() {
+        rows.clear();
+    }
+
+    boolean canRelay(int observerId, int hostId) {
+        Received received = find(observerId, hostId);
+        return received != null && received.entry().canRelay();
+    }
+
+    long ageNanos(int observerId, int hostId, long now) {
+        Received received = find(observerId, hostId);
+        return received == null ? Long.MAX_VALUE : now - received.arrivalNanos();
+    }
+
+    long unansweredNanos(int observerId, int hostId) {
+        Received received = find(observerId, hostId);
+        return received == null
+                ? 0
+                : TimeUnit.MILLISECONDS.toNanos(received.entry().peer().unansweredMillis());
+    }
+
+    ByteBuffer note(int observerId) {
+        Row row = rows.get(observerId);
+        return (row == null ? NO_NOTE : row.sender.note()).duplicate();
+    }
+
+    long noteAgeNanos(int observerId, long now) {
+        Row row = rows.get(observerId);
+        return row == null ? Long.MAX_VALUE : now - row.arrivalNanos;
+    }
+
+    /** Returns the reports in id order. */
+    List<NodeReport> snapshot(long now) {
+        List<NodeReport> snapshot = new ArrayList<>();
+        rows.forEach((id, row) -> snapshot.add(toNodeReport(
+                id,
+                TimeUnit.NANOSECONDS.toMillis(now - row.arrivalNanos),
+                row.sender,
+                row.entries.values().stream().map(Received::entry).toList())));
+        return snapshot;
+    }
+
+    static NodeReport toNodeReport(int id, long ageMillis, Report.Sender sender, List<Report.Entry> entries) {
+        return new NodeReport(
+                id,
+                ageMillis,
+                sender.configVersion(),
+                sender.configDigest(),
+                sender.pauseCount(),
+                sender.lastPauseMillis(),
+                sender.pauseCount() == 0 ? 0 : sender.lastPauseAgeMillis() + ageMillis,
+                entries.stream().map(Report.Entry::peer).toList());
+    }
+
+    private @Nullable Received find(int observerId, int hostId) {
+        Row row = rows.get(observerId);
+        return row == null ? null : row.entries.get(hostId);
+    }
+}

@@ -1,0 +1,261 @@
+package carousel.knet.internal.connectivity;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import carousel.api.knet.ConnectivitySettings;
+import carousel.api.knet.Knet;
+import carousel.api.knet.NodeReport;
+import carousel.api.knet.PathReport;
+import carousel.api.knet.PathState;
+import carousel.api.knet.PeerReport;
+import carousel.knet.internal.link.ControlSender;
+import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.HostTable;
+import carousel.knet.internal.link.Link;
+import carousel.knet.internal.link.PingHistory;
+import carousel.knet.internal.wire.Report;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+
+/** Sends this node's measurements to its peers: changes immediately, and everything periodically (knet-connectivity 8). */
+final class Reporter {
+    /** Slightly less than two ticks, so that timer jitter does not skip a third. */
+    private static final long MIN_INTERVAL_NANOS = 190_000_000L;
+
+    /** Reports are not acknowledged, so each change is sent this often. */
+    private static final int REPETITIONS = 3;
+
+    private static final long MIN_PERIOD_NANOS = 5_000_000_000L;
+
+    /** The period grows with the cluster, so that an idle node sends at most two periodic reports per second. */
+    private static final long PERIOD_PER_HOST_NANOS = 500_000_000L;
+
+    /** What was reported about one peer, and to it. */
+    private static final class Progress {
+        long fingerprint;
+
+        /** The remaining reports that must contain the entry on this peer. */
+        int entryRepetitions;
+
+        /** The remaining complete reports that this peer must get without waiting for the period. */
+        int fullRepetitions;
+
+        long lastFullNanos;
+        boolean wasListening;
+    }
+
+    private final int nodeId;
+    private final long startNanos;
+    private final HostTable hosts;
+    private final ControlSender control;
+    private final PauseDetector pauses;
+    private final IdentityHashMap<Host, Progress> progressByHost = new IdentityHashMap<>();
+    private final ByteBuffer packet = ByteBuffer.allocate(Report.MAX_BYTES);
+    private ConnectivitySettings settings = ConnectivitySettings.OFF;
+    private ByteBuffer note = ByteBuffer.allocate(0);
+    private int reportedPauses;
+    private int senderRepetitions;
+    private long lastSentNanos;
+
+    Reporter(int nodeId, long startNanos, HostTable hosts, ControlSender control, PauseDetector pauses) {
+        this.nodeId = nodeId;
+        this.startNanos = startNanos;
+        this.hosts = hosts;
+        this.control = control;
+        this.pauses = pauses;
+        lastSentNanos = startNanos - MIN_INTERVAL_NANOS;
+    }
+
+    void configure(ConnectivitySettings changed) {
+        if (!changed.enabled()) {
+            progressByHost.clear();
+        }
+        settings = changed;
+        senderRepetitions = REPETITIONS;
+    }
+
+    /** Sets the note, and returns whether it has changed. */
+    boolean publish(ByteBuffer newNote) {
+        if (note.equals(newNote)) {
+            return false;
+        }
+        note = ByteBuffer.allocate(newNote.remaining()).put(newNote.duplicate()).flip();
+        senderRepetitions = REPETITIONS;
+        return true;
+    }
+
+    /** Forgets what a host was sent, because it has restarted or was removed. */
+    void forget(Host host) {
+        progressByHost.remove(host);
+    }
+
+    /**
+     * Schedules the reports about a host and to it.
+     *
+     * @param isWatched whether the host is silent, so that the peers need the current length of the silence
+     */
+    void observe(Host host, long now, boolean isWatched) {
+        Progress progress = progressOf(host);
+        long fingerprint = fingerprint(host, now);
+        if (isWatched || fingerprint != progress.fingerprint) {
+            progress.fingerprint = fingerprint;
+            progress.entryRepetitions = REPETITIONS;
+        }
+        boolean isListening = host.isCapable() && host.isReachable() && host.isResponding(now);
+        long periodNanos = Math.max(MIN_PERIOD_NANOS, PERIOD_PER_HOST_NANOS * (hosts.all().length + 1));
+        if (isListening && !progress.wasListening) {
+            progress.fullRepetitions = REPETITIONS;
+        } else if (host.isCapable() && progress.fullRepetitions == 0 && now - progress.lastFullNanos >= periodNanos) {
+            progress.fullRepetitions = 1;
+        }
+        progress.wasListening = isListening;
+    }
+
+    /** Sends the reports that are due. Returns whether more are pending. */
+    boolean tick(long now) {
+        if (reportedPauses != pauses.count()) {
+            reportedPauses = pauses.count();
+            senderRepetitions = REPETITIONS;
+        }
+        if (isPending() && now - lastSentNanos >= MIN_INTERVAL_NANOS) {
+            lastSentNanos = now;
+            sendPending(now);
+        }
+        return isPending();
+    }
+
+    private boolean isPending() {
+        for (Host host : hosts.all()) {
+            Progress progress = progressOf(host);
+            if (progress.entryRepetitions > 0 || progress.fullRepetitions > 0) {
+                return true;
+            }
+        }
+        return senderRepetitions > 0;
+    }
+
+    private void sendPending(long now) {
+        List<Report.Entry> all = new ArrayList<>();
+        List<Report.Entry> changed = new ArrayList<>();
+        List<Host> needAll = new ArrayList<>();
+        List<Host> needChanges = new ArrayList<>();
+        for (Host host : hosts.all()) {
+            Progress progress = progressOf(host);
+            Report.Entry entry = entry(host, now);
+            all.add(entry);
+            if (progress.entryRepetitions > 0) {
+                progress.entryRepetitions--;
+                changed.add(entry);
+            }
+            if (host.isCapable()) {
+                (progress.fullRepetitions > 0 ? needAll : needChanges).add(host);
+            }
+            if (progress.fullRepetitions > 0) {
+                progress.fullRepetitions--;
+                progress.lastFullNanos = now;
+            }
+        }
+        send(needAll, all, now);
+        if (senderRepetitions > 0 || !changed.isEmpty()) {
+            send(needChanges, changed, now);
+        }
+        senderRepetitions = Math.max(0, senderRepetitions - 1);
+    }
+
+    private void send(List<Host> targets, List<Report.Entry> entries, long now) {
+        Report.Sender sender = sender(now);
+        int next = 0;
+        do {
+            Report.begin(packet, nodeId, sender);
+            while (next < entries.size() && Report.append(packet, entries.get(next))) {
+                next++;
+            }
+            packet.flip();
+            for (Host target : targets) {
+                control.report(target, packet);
+            }
+        } while (next < entries.size() && !targets.isEmpty());
+    }
+
+    /** Returns this node's row of the connectivity matrix. */
+    NodeReport snapshot(long now) {
+        List<Report.Entry> entries = new ArrayList<>();
+        for (Host host : hosts.all()) {
+            entries.add(entry(host, now));
+        }
+        return PeerReports.toNodeReport(nodeId, 0, sender(now), entries);
+    }
+
+    private Report.Sender sender(long now) {
+        return new Report.Sender(
+                now,
+                startNanos,
+                settings.configVersion(),
+                settings.configDigest(),
+                pauses.count(),
+                NANOSECONDS.toMillis(pauses.lastPauseNanos()),
+                NANOSECONDS.toMillis(pauses.sinceLastNanos(now)),
+                note);
+    }
+
+    private static Report.Entry entry(Host host, long now) {
+        List<PathReport> links = new ArrayList<>();
+        for (int number = 0; number < Knet.MAX_LINKS; number++) {
+            Link link = host.link(number);
+            if (link != null) {
+                links.add(new PathReport(
+                        number,
+                        link.state(now),
+                        link.pings.lossPercent(now),
+                        NANOSECONDS.toMicros(link.pings.roundTripNanos()),
+                        link.mtu.dataMtuBytes(),
+                        link.dropsLargePackets()));
+            }
+        }
+        PeerReport peer = new PeerReport(
+                host.id,
+                host.kind(),
+                host.route(),
+                host.relayId(),
+                NANOSECONDS.toMillis(host.silence.runningNanos(now)),
+                host.hasKeyMismatch(now),
+                links);
+        return new Report.Entry(peer, canRelayTo(host, now));
+    }
+
+    private static boolean canRelayTo(Host host, long now) {
+        Link link = host.active(0);
+        return host.isCapable() && link != null && link.canTakeOver(now);
+    }
+
+    /** Packs the parts of an entry whose change is reported immediately. It runs at every tick and does not allocate. */
+    @SuppressWarnings("EnumOrdinal") // the ordinals are neither stored nor sent
+    private static long fingerprint(Host host, long now) {
+        long bits = (long) host.relayId() << 6
+                | host.kind().ordinal() << 4
+                | host.route().ordinal() << 2;
+        bits |= (host.hasKeyMismatch(now) ? 2 : 0) | (canRelayTo(host, now) ? 1 : 0);
+        for (int number = 0; number < Knet.MAX_LINKS; number++) {
+            Link link = host.link(number);
+            bits <<= 5;
+            if (link != null) {
+                PathState state = link.state(now);
+                boolean isLossy = state == PathState.UP && link.pings.lossPercent(now) >= PingHistory.HIGH_LOSS_PERCENT;
+                bits |= 16 | state.ordinal() << 2 | (isLossy ? 2 : 0) | (link.dropsLargePackets() ? 1 : 0);
+            }
+        }
+        return bits;
+    }
+
+    private Progress progressOf(Host host) {
+        Progress progress = progressByHost.get(host);
+        if (progress == null) {
+            progress = new Progress();
+            progress.lastFullNanos = startNanos;
+            progressByHost.put(host, progress);
+        }
+        return progress;
+    }
+}

@@ -1,0 +1,231 @@
+package carousel.knet.internal.connectivity;
+
+import carousel.api.knet.Knet;
+import carousel.knet.internal.link.ControlSender;
+import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.HostTable;
+import carousel.knet.internal.link.Link;
+import carousel.knet.internal.link.LinkStates;
+import carousel.knet.internal.link.PingHistory;
+import carousel.knet.internal.link.RelayPath;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves a peer's traffic from a failing link to another link or to a relay, and back (knet-connectivity 5, 6). Traffic
+ * moves only to a path on which the peer responds, so a peer that is paused or dead changes no route.
+ */
+final class Router {
+    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final int CANDIDATES_PER_TICK = 3;
+
+    /** The interval of pings through a healthy relay, and of a search that has found nothing for a long time. */
+    private static final long SLOW_INTERVAL_NANOS = 1_000_000_000L;
+
+    private final HostTable hosts;
+    private final LinkStates linkStates;
+    private final ControlSender control;
+    private final PeerReports reports;
+
+    Router(HostTable hosts, LinkStates linkStates, ControlSender control, PeerReports reports) {
+        this.hosts = hosts;
+        this.linkStates = linkStates;
+        this.control = control;
+        this.reports = reports;
+    }
+
+    /**
+     * Updates the route to a host.
+     *
+     * @param watchNanos how long a search runs at full rate, and how long a relay that has failed is kept
+     * @return whether the host needs another tick
+     */
+    boolean tick(Host host, long now, long watchNanos) {
+        updateLinks(host, now);
+        RelayPath relay = host.relay;
+        if (hasHealthyLink(host, now) || !host.hasLinkSwitchedOn() || (!relay.isInUse() && hasLinkComingUp(host))) {
+            stopRelaying(host);
+            return false;
+        }
+        PingHistory pings = relay.pings();
+        pings.update(now);
+        Link firstHop = relay.firstHop();
+        if (firstHop != null && (relay.isInUse() ? !pings.isFailing(now) : !pings.isOverdue(now))) {
+            if (pings.isIdleFor(now, pings.isSuspect() ? Prober.MIN_PING_GAP_NANOS : SLOW_INTERVAL_NANOS)) {
+                control.pingThrough(firstHop, host, now, true);
+            }
+            return pings.isSuspect();
+        }
+        if (firstHop == null && relay.isInUse()) {
+            host.silence.pingSent(now); // the peer cannot respond to pings that cannot be sent
+        }
+        boolean isRecent = relay.search(now) < watchNanos;
+        if (!isRecent && relay.isInUse()) {
+            stopRelaying(host);
+        } else if (pings.isIdleFor(now, isRecent ? Prober.MIN_PING_GAP_NANOS : SLOW_INTERVAL_NANOS)) {
+            if (firstHop != null && relay.isInUse()) {
+                control.pingThrough(firstHop, host, now, true);
+            }
+            return pingCandidates(host, now) && isRecent;
+        }
+        return isRecent;
+    }
+
+    /** Pings a host through its relay, if it has one. */
+    void probe(Host host, long now) {
+        Link firstHop = host.relay.firstHop();
+        if (firstHop != null && host.relay.pings().isIdleFor(now, ConnectivityMonitor.TICK_NANOS)) {
+            control.pingThrough(firstHop, host, now, true);
+        }
+    }
+
+    /** Handles a pong that another node has forwarded. Two timely pongs in a row put the relay into use. */
+    void pongReceived(Host host, Host via, long now, long pingNanos) {
+        RelayPath relay = host.relay;
+        Link firstHop = via.active(0);
+        if (!host.pongReceived(relay.pings(), now, pingNanos) || firstHop == null) {
+            return;
+        }
+        host.markCapable();
+        Host before = relay.isInUse() ? relay.via() : null;
+        if (relay.isSearching() && now - pingNanos <= relay.pings().timeoutNanos()) {
+            relay.found(via);
+            control.pingThrough(firstHop, host, now, true);
+        }
+        if (relay.via() != via) {
+            return;
+        }
+        if (!relay.isInUse() && relay.pings().isWorking(now) && !hasHealthyLink(host, now)) {
+            relay.pings().forgetLosses();
+            relay.use();
+            for (int number = 0; number < Knet.MAX_LINKS; number++) {
+                Link link = host.link(number);
+                if (link != null) {
+                    link.avoid();
+                }
+            }
+            linkStates.routeChanged(host);
+        }
+        if (relay.isInUse() && before != via) {
+            LOG.warn("host: host: {} does not respond on any link; relaying through host {}", host.id, via.id);
+        }
+    }
+
+    /** Stops using a link that the peer is about to close. */
+    void closingReceived(Link link) {
+        link.isClosedByPeer = true;
+        link.host.exitDetector.closingAnnounced();
+        boolean wasAvoided = link.isAvoided;
+        link.avoid();
+        if (!wasAvoided && link.isUsable()) {
+            LOG.info("link: host: {} link: {} is being closed by the peer", link.host.id, link.number);
+            linkStates.routeChanged(link.host);
+        }
+    }
+
+    /** Returns to the link selection of libknet. */
+    void reset(Host host) {
+        for (int number = 0; number < Knet.MAX_LINKS; number++) {
+            Link link = host.link(number);
+            if (link != null) {
+                link.isAvoided = false;
+                link.isClosedByPeer = false;
+                link.largePackets.passed();
+            }
+        }
+        stopRelaying(host);
+        if (host.isReachable()) {
+            linkStates.routeChanged(host);
+        }
+    }
+
+    /** Gives up the relay to a host, if it has one. */
+    void stopRelaying(Host host) {
+        boolean wasInUse = host.relay.isInUse();
+        host.relay.clear();
+        if (wasInUse) {
+            LOG.info("host: host: {} is no longer relayed", host.id);
+            linkStates.routeChanged(host);
+        }
+    }
+
+    private void updateLinks(Host host, long now) {
+        for (int number = 0; number < Knet.MAX_LINKS; number++) {
+            Link link = host.link(number);
+            if (link == null || !link.isUsable()) {
+                continue;
+            }
+            if (!link.isAvoided && link.isFailing(now) && hasWorkingLinkOtherThan(link, now)) {
+                LOG.info("link: host: {} link: {} is failing; using another link", host.id, number);
+                link.avoid();
+                linkStates.routeChanged(host);
+            } else if (link.isAvoided && hasRecovered(link, now)) {
+                link.isAvoided = false;
+                link.isClosedByPeer = false;
+                linkStates.routeChanged(host);
+            }
+        }
+    }
+
+    /** A link needs a long series of responses while another path carries the traffic, and a short one otherwise. */
+    private static boolean hasRecovered(Link link, long now) {
+        if (link.isFailing(now) || !link.pings.isWorking(now)) {
+            return false;
+        }
+        RelayPath relay = link.host.relay;
+        boolean hasAlternative = hasHealthyLink(link.host, now)
+                || (relay.isInUse()
+                        && relay.firstHop() != null
+                        && !relay.pings().isFailing(now));
+        return !hasAlternative || !link.pings.isSuspect();
+    }
+
+    private static boolean hasWorkingLinkOtherThan(Link failing, long now) {
+        for (int number = 0; number < Knet.MAX_LINKS; number++) {
+            Link link = failing.host.link(number);
+            if (link != null && link != failing && link.canTakeOver(now) && link.pings.isWorking(now)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasHealthyLink(Host host, long now) {
+        for (int number = 0; number < Knet.MAX_LINKS; number++) {
+            Link link = host.link(number);
+            if (link != null && link.isUsable() && !link.isAvoided && !link.isFailing(now)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasLinkComingUp(Host host) {
+        for (int number = 0; number < Knet.MAX_LINKS; number++) {
+            Link link = host.link(number);
+            if (link != null && !link.isConnected() && link.heartbeat.hasPong() && link.pings.unansweredCount() <= 1) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Pings the host through the next few nodes that report a healthy link to it. Returns whether there was one. */
+    private boolean pingCandidates(Host host, long now) {
+        Host[] all = hosts.all();
+        int sent = 0;
+        for (int tried = 0; tried < all.length && sent < CANDIDATES_PER_TICK; tried++) {
+            Host candidate = all[host.relay.nextCandidate(all.length)];
+            Link firstHop = candidate.active(0);
+            if (candidate != host
+                    && candidate.isCapable()
+                    && firstHop != null
+                    && firstHop.canTakeOver(now)
+                    && reports.canRelay(candidate.id, host.id)) {
+                control.pingThrough(firstHop, host, now, true);
+                sent++;
+            }
+        }
+        return sent > 0;
+    }
+}

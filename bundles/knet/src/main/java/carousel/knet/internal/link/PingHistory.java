@@ -1,0 +1,187 @@
+package carousel.knet.internal.link;
+
+/** The last 64 pings on one path, and the loss, delay and health that follow from them (knet-connectivity 3). */
+public final class PingHistory {
+    /** The loss from which a path is probed continuously and is not used as an alternative. */
+    public static final int HIGH_LOSS_PERCENT = 10;
+
+    /** A path can fail only after this many consecutive pings without a response. */
+    static final int PINGS_TO_FAIL = 4;
+
+    private static final int CAPACITY = Long.SIZE;
+    private static final int LOSS_WINDOW = 32;
+
+    /** This many consecutive lost pings are an outage, which says nothing about the loss after it. */
+    private static final int OUTAGE_PINGS = 10;
+
+    private static final int RESPONSES_TO_WORK = 2;
+    private static final int RESPONSES_TO_RECOVER = 10;
+    private static final long MIN_TIMEOUT_NANOS = 80_000_000L;
+    private static final long MAX_TIMEOUT_NANOS = 1_000_000_000L;
+    private static final long FAILURE_DELAY_NANOS = 200_000_000L;
+    private static final long RECENT_RESPONSE_NANOS = 1_000_000_000L;
+    private static final long MAX_ROUND_TRIP_NANOS = 60_000_000_000L;
+
+    private final long[] sentNanos = new long[CAPACITY];
+    private int newestIndex;
+    private int size;
+
+    /** Bit N is set if the ping that was sent N pings before the newest one was answered. */
+    private long answered;
+
+    /** The last round-trip times; 0 marks an unused element. */
+    private final long[] roundTripsNanos = new long[4];
+
+    private int nextRoundTrip;
+    private long lastResponseNanos;
+    private int timelyResponses;
+    private boolean isSuspect;
+
+    /** Records a ping. Several pings with the same time count as one. */
+    public void sent(long now) {
+        if (size > 0 && sentAt(0) == now) {
+            return;
+        }
+        newestIndex = (newestIndex + 1) % CAPACITY;
+        sentNanos[newestIndex] = now;
+        size = Math.min(size + 1, CAPACITY);
+        answered <<= 1;
+    }
+
+    /**
+     * Records a pong.
+     *
+     * @param pingNanos the time that the pong echoes; arbitrary if the pong is forged
+     * @return whether it is the first response to a known ping
+     */
+    public boolean answered(long now, long pingNanos) {
+        long roundTripNanos = now - pingNanos;
+        if (size == 0 || roundTripNanos < 0 || roundTripNanos > MAX_ROUND_TRIP_NANOS) {
+            return false;
+        }
+        int age = 0;
+        while (age < size && sentAt(age) != pingNanos) {
+            age++;
+        }
+        if (age == size || isAnswered(age)) {
+            return false;
+        }
+        answered |= 1L << age;
+        roundTripsNanos[nextRoundTrip] = Math.max(1, roundTripNanos);
+        nextRoundTrip = (nextRoundTrip + 1) % roundTripsNanos.length;
+        lastResponseNanos = now;
+        int lostBefore = 0;
+        while (age + lostBefore + 1 < size && !isAnswered(age + lostBefore + 1)) {
+            lostBefore++;
+        }
+        if (lostBefore >= OUTAGE_PINGS) {
+            answered |= ((1L << lostBefore) - 1) << (age + 1);
+        }
+        if (roundTripNanos > timeoutNanos()) {
+            timelyResponses = 0;
+        } else {
+            timelyResponses = lostBefore > 0 ? 1 : Math.min(timelyResponses + 1, RESPONSES_TO_RECOVER);
+        }
+        return true;
+    }
+
+    /** Stops counting the pings before the newest response as lost, because the path was down then. */
+    public void forgetLosses() {
+        answered |= -answered;
+    }
+
+    /** Requires a new series of responses before the path counts as healthy. */
+    public void suspect() {
+        isSuspect = true;
+        timelyResponses = 0;
+    }
+
+    /** Starts or ends the suspicion of the path. Call it periodically. */
+    public void update(long now) {
+        if (isOverdue(now)) {
+            suspect();
+        } else if (timelyResponses == RESPONSES_TO_RECOVER && lossPercent(now) < HIGH_LOSS_PERCENT) {
+            isSuspect = false;
+        }
+    }
+
+    /** Returns whether a response was overdue and the path has not recovered since. */
+    public boolean isSuspect() {
+        return isSuspect;
+    }
+
+    /** Returns whether the response to a ping is late and no newer ping was answered. */
+    public boolean isOverdue(long now) {
+        return unansweredCount() > 0 && now - sentAt(unansweredCount() - 1) > timeoutNanos();
+    }
+
+    /** Returns whether so many responses are missing that traffic should use another path. */
+    public boolean isFailing(long now) {
+        return unansweredCount() >= PINGS_TO_FAIL
+                && now - sentAt(unansweredCount() - 1) >= timeoutNanos() + FAILURE_DELAY_NANOS;
+    }
+
+    /** Returns whether the last pings were answered in time. */
+    public boolean isWorking(long now) {
+        return timelyResponses >= RESPONSES_TO_WORK && !isOverdue(now);
+    }
+
+    /** Returns whether responses still arrive, even if they are late or many are lost. */
+    public boolean isResponding(long now) {
+        return roundTripNanos() != 0 && (!isFailing(now) || now - lastResponseNanos < RECENT_RESPONSE_NANOS);
+    }
+
+    /** Returns the number of pings after the newest one that was answered. */
+    public int unansweredCount() {
+        return Math.min(size, Long.numberOfTrailingZeros(answered));
+    }
+
+    /** Returns whether the newest ping is at least this old. */
+    public boolean isIdleFor(long now, long nanos) {
+        return size == 0 || now - sentAt(0) >= nanos;
+    }
+
+    /** Returns the age of the oldest known ping that was sent after a time, or -1 if there is none. */
+    long ageOfFirstPingAfter(long now, long timeNanos) {
+        long ageNanos = -1;
+        for (int age = 0; age < size && sentAt(age) - timeNanos > 0; age++) {
+            ageNanos = now - sentAt(age);
+        }
+        return ageNanos;
+    }
+
+    /** Returns the shortest recent round-trip time, or 0. Unlike a mean, it is not distorted by a pause of a node. */
+    public long roundTripNanos() {
+        long shortest = 0;
+        for (long sample : roundTripsNanos) {
+            if (sample != 0 && (shortest == 0 || sample < shortest)) {
+                shortest = sample;
+            }
+        }
+        return shortest;
+    }
+
+    /** Returns how long a response may take. */
+    public long timeoutNanos() {
+        return Math.min(MAX_TIMEOUT_NANOS, MIN_TIMEOUT_NANOS + 2 * roundTripNanos());
+    }
+
+    /** Returns the share of lost pings among the last 32 whose response can no longer be expected. */
+    public int lossPercent(long now) {
+        long pendingNanos = MIN_TIMEOUT_NANOS + 2 * roundTripNanos();
+        int pending = 0;
+        while (pending < size && !isAnswered(pending) && now - sentAt(pending) <= pendingNanos) {
+            pending++;
+        }
+        int count = Math.min(LOSS_WINDOW, size - pending);
+        return count == 0 ? 0 : Long.bitCount((~answered >>> pending) & ((1L << count) - 1)) * 100 / LOSS_WINDOW;
+    }
+
+    private boolean isAnswered(int age) {
+        return (answered >>> age & 1) != 0;
+    }
+
+    private long sentAt(int age) {
+        return sentNanos[Math.floorMod(newestIndex - age, CAPACITY)];
+    }
+}

@@ -1,0 +1,74 @@
+package carousel.knet.internal.link;
+
+import org.jspecify.annotations.Nullable;
+
+/** The path to one peer through a third node (knet-connectivity 6). */
+public final class RelayPath {
+    private PingHistory pings = new PingHistory();
+    private @Nullable Host via;
+    private boolean isInUse;
+    private boolean isSearching;
+    private long searchStartNanos;
+    private int nextCandidate;
+
+    /** Returns the relayed pings, through any node. */
+    public PingHistory pings() {
+        return pings;
+    }
+
+    /** Returns the node that last forwarded a response, or null. */
+    public @Nullable Host via() {
+        return via;
+    }
+
+    /** Returns the link to the relaying node, or null if there is none. */
+    public @Nullable Link firstHop() {
+        return via == null ? null : via.active(0);
+    }
+
+    /** Returns whether data for the peer takes this path. */
+    public boolean isInUse() {
+        return isInUse;
+    }
+
+    /** Returns whether other nodes are being tried. */
+    public boolean isSearching() {
+        return isSearching;
+    }
+
+    /** Starts a search unless one is running, and returns how long it has run. */
+    public long search(long now) {
+        if (!isSearching) {
+            isSearching = true;
+            searchStartNanos = now;
+        }
+        return now - searchStartNanos;
+    }
+
+    /** Returns the next index in a round robin over the hosts. */
+    public int nextCandidate(int hostCount) {
+        nextCandidate = (nextCandidate + 1) % hostCount;
+        return nextCandidate;
+    }
+
+    /** Ends the search with a node that has forwarded a response. */
+    public void found(Host relay) {
+        via = relay;
+        isSearching = false;
+    }
+
+    /** Sends the peer's data over this path from now on. */
+    public void use() {
+        isInUse = true;
+    }
+
+    /** Gives up the path and forgets its measurements. */
+    public void clear() {
+        if (isSearching || via != null) {
+            pings = new PingHistory();
+        }
+        via = null;
+        isInUse = false;
+        isSearching = false;
+    }
+}

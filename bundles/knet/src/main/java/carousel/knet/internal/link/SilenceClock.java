@@ -1,0 +1,56 @@
+package carousel.knet.internal.link;
+
+/**
+ * Measures how long a peer has not responded on any path (knet-connectivity 4). The time starts at the first ping after
+ * the newest answered one. The time since the peer's last packet would overestimate a pause by up to a ping interval.
+ */
+public final class SilenceClock {
+    private boolean isRunning;
+    private long startNanos;
+    private boolean hasResponse;
+    private long newestAnsweredNanos;
+
+    /** The part of the silence during which this node was paused. */
+    private long pausedNanos;
+
+    /** Records a ping, or that a ping could not be sent. */
+    public void pingSent(long now) {
+        if (!isRunning) {
+            isRunning = true;
+            startNanos = now;
+            pausedNanos = 0;
+        }
+    }
+
+    /**
+     * Records a response.
+     *
+     * @param pingNanos the time of the answered ping
+     * @param nextPingAgeNanos the age of the first later ping on any path, or -1 if there is none
+     */
+    void answered(long now, long pingNanos, long nextPingAgeNanos) {
+        if (hasResponse && pingNanos - newestAnsweredNanos < 0) {
+            return;
+        }
+        hasResponse = true;
+        newestAnsweredNanos = pingNanos;
+        isRunning = nextPingAgeNanos >= 0;
+        startNanos = now - nextPingAgeNanos;
+        pausedNanos = Math.min(pausedNanos, Math.max(0, nextPingAgeNanos));
+    }
+
+    /** Excludes a pause of this node that has just ended. */
+    public void paused(long now, long pauseNanos) {
+        pausedNanos = Math.min(pausedNanos + pauseNanos, wallNanos(now));
+    }
+
+    /** Returns the length of the silence, including this node's pauses. */
+    public long wallNanos(long now) {
+        return isRunning ? now - startNanos : 0;
+    }
+
+    /** Returns the length of the silence while this node was running. */
+    public long runningNanos(long now) {
+        return Math.max(0, wallNanos(now) - pausedNanos);
+    }
+}
