@@ -99,4 +99,7 @@ public interface NodeControl {
      * @param status the exit status
      */
     void exit(int status);
+
+    /** Reports whether the current ring is quorate. The quorum service calls this whenever it has computed quorum. */
+    default void reportQuorum(boolean quorate) {}
 }

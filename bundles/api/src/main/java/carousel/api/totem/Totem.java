@@ -100,6 +100,35 @@ public interface Totem extends AutoCloseable {
     void update(TotemSettings settings);
 
     /**
+     * Changes the settings for fast retransmission, fast eviction and quarantine. They apply immediately, and may be set
+     * before {@link #start}. The initial value is {@link FailoverSettings#OFF}.
+     */
+    default void setFailover(FailoverSettings settings) {}
+
+    /** Signals that {@link TotemNetwork#connectivity} has new measurements or notes. */
+    default void connectivityChanged() {}
+
+    /**
+     * Reports whether the current ring is quorate, so that a quarantine never costs quorum. Without this call, a ring
+     * counts as quorate if it has a majority of {@link FailoverSettings#expectedVotes}.
+     */
+    default void setQuorate(boolean quorate) {}
+
+    /** Returns a snapshot of the failure detection: its mode, the quarantined nodes and the recent faults. */
+    default FailoverStatus failoverStatus() {
+        return FailoverStatus.OFF;
+    }
+
+    /**
+     * Ends the quarantine of this node or another one. Another node is released as soon as the request reaches it.
+     *
+     * @return false if the node is not known to be quarantined
+     */
+    default boolean releaseQuarantine(int nodeId) {
+        return false;
+    }
+
+    /**
      * Leaves the ring cleanly. This member sends its queued messages for at most one token timeout, announces that it
      * is leaving (X-1), and stops. The method does not block.
      *

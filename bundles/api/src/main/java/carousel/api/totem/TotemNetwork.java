@@ -1,5 +1,6 @@
 package carousel.api.totem;
 
+import carousel.api.knet.Connectivity;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -39,5 +40,10 @@ public interface TotemNetwork {
      */
     default int preferredDatagramBytes() {
         return Integer.MAX_VALUE;
+    }
+
+    /** Returns the measurements of the paths to the other nodes. Without them, only Corosync's timeouts evict a node. */
+    default Connectivity connectivity() {
+        return Connectivity.NONE;
     }
 }

@@ -151,4 +151,9 @@ final class EngineServiceContext implements ServiceContext, NodeControl {
         node.abandon();
         owner.exit(status);
     }
+
+    @Override
+    public void reportQuorum(boolean quorate) {
+        node.ring().totem().setQuorate(quorate);
+    }
 }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /** A set of node ids in ascending unsigned order. It is mutable to avoid allocation. */
 public final class NodeSet {
@@ -127,6 +128,16 @@ public final class NodeSet {
                 at++;
             }
             if (at == size) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether every id meets the condition; true for an empty set. */
+    public boolean allMatch(IntPredicate condition) {
+        for (int i = 0; i < size; i++) {
+            if (!condition.test(ids[i])) {
                 return false;
             }
         }

@@ -8,6 +8,7 @@ import carousel.api.totem.RingStore;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
+import carousel.totem.internal.failover.ConfinableNetwork;
 import carousel.totem.internal.message.FramePool;
 import carousel.totem.internal.message.MessageWindow;
 import carousel.totem.internal.token.LastToken;
@@ -31,7 +32,7 @@ public final class RingContext {
 
     public final int nodeId;
     public final EventLoop loop;
-    public final TotemNetwork network;
+    public final ConfinableNetwork network;
     public final RingStore store;
     public final TotemListener listener;
     public final SequenceStart start;
@@ -92,7 +93,7 @@ public final class RingContext {
         this.settings = settings;
         this.nodeId = settings.nodeId();
         this.loop = loop;
-        this.network = network;
+        this.network = new ConfinableNetwork(network, nodeId);
         this.store = store;
         this.listener = listener;
         this.start = start;

@@ -2,6 +2,8 @@ package carousel.totem.internal;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.api.totem.FailoverSettings;
+import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
@@ -195,6 +197,31 @@ public final class RingMember implements Totem {
         context.settings = settings;
         pauseDetection.settingsChanged();
         SettingsReport.write(RingContext.LOG, settings);
+    }
+
+    @Override
+    public void setFailover(FailoverSettings settings) {
+        states.failover().configure(settings);
+    }
+
+    @Override
+    public void connectivityChanged() {
+        states.failover().scheduleCheck();
+    }
+
+    @Override
+    public void setQuorate(boolean quorate) {
+        states.failover().setQuorate(quorate);
+    }
+
+    @Override
+    public FailoverStatus failoverStatus() {
+        return states.failover().status();
+    }
+
+    @Override
+    public boolean releaseQuarantine(int nodeId) {
+        return states.failover().release(nodeId);
     }
 
     @Override

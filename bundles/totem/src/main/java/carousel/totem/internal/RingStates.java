@@ -4,6 +4,7 @@ import carousel.api.log.Priority;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
+import carousel.totem.internal.failover.Failover;
 import carousel.totem.internal.membership.Commitment;
 import carousel.totem.internal.membership.GatherReason;
 import carousel.totem.internal.membership.Gathering;
@@ -41,6 +42,7 @@ import java.nio.ByteBuffer;
  */
 public final class RingStates {
     private final RingContext context;
+    private final Failover failover;
     private final Delivery delivery;
     private final Recovery recovery;
     private final Installation installation;
@@ -56,6 +58,7 @@ public final class RingStates {
      */
     RingStates(RingContext context, SendQueues sendQueues, Runnable visitEnded) {
         this.context = context;
+        failover = new Failover(context, this);
         delivery = new Delivery(context);
         recovery = new Recovery(context);
         installation = new Installation(context, delivery);
@@ -88,12 +91,26 @@ public final class RingStates {
         return commitment;
     }
 
+    public Failover failover() {
+        return failover;
+    }
+
     /** Moves from any state to GATHER to find the members of the next ring (G-1). */
     public void gather(GatherReason reason) {
         RingContext.LOG.debug("entering GATHER state from {}.", reason);
         moveTo(RingState.GATHER);
         tokenPassing.expectNoToken();
         gathering.begin();
+        failover.scheduleCheck();
+    }
+
+    /** Forms a ring with this node as its only member, without waiting for other nodes (E-3). */
+    public void withdraw() {
+        RingContext.LOG.debug("withdrawing from ring {}.", context.ringId);
+        moveTo(RingState.GATHER);
+        tokenPassing.expectNoToken();
+        gathering.keepOnlySelf();
+        propose();
     }
 
     /** Proposes the agreed candidates as a ring by creating a commit token (K-1). */
@@ -136,7 +153,7 @@ public final class RingStates {
     public void originateToken() {
         if (context.isRepresentative() && recovery.originateToken()) {
             context.lastToken.send();
-            tokenPassing.timers().tokenSent();
+            tokenPassing.timers().tokenSent(false);
         }
     }
 
@@ -148,6 +165,7 @@ public final class RingStates {
         gathering.installed();
         installation.changeWindows();
         moveTo(RingState.OPERATIONAL);
+        failover.installed(installation.lost());
         installation.announceRing();
     }
 

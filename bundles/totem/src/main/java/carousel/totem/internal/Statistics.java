@@ -14,6 +14,7 @@ public final class Statistics {
     public final TokenTimes tokenTimes = new TokenTimes();
     public long messagesDelivered;
     public long tokensReceived;
+    public long tokenRetransmits;
     /** Gather rounds since the last ring was installed (P-3). */
     public int continuousGather;
 

@@ -75,6 +75,7 @@ public final class RunningConfiguration {
     /** Adds all other nodes and their links to the link manager. */
     public void openLinks() {
         linkKey.replace(current.key());
+        configureFailover();
         NodeConfiguration local = current.local();
         local.addresses().keySet().forEach(number -> logLink(current, number));
         for (NodeConfiguration peer : current.nodes()) {
@@ -85,6 +86,11 @@ public final class RunningConfiguration {
                 }
             }
         }
+    }
+
+    private void configureFailover() {
+        knet.connectivity().configure(FailoverConfiguration.forLinks(current));
+        totem.setFailover(FailoverConfiguration.forRing(current));
     }
 
     /** Logs a link in Corosync's wording: once per link number, not per peer. */
@@ -144,6 +150,7 @@ public final class RunningConfiguration {
                     ExitStatus.CONFIGURATION, List.of(new ConfigurationProblem(file, 0, text, part)));
         }
         current = change.next();
+        configureFailover();
         change.links().stream()
                 .filter(link -> link.kind() == LinkChange.Kind.ADDED
                         && link.nodeId() == current.local().nodeId())

@@ -3,6 +3,7 @@ package carousel.engine.internal.ring;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.knet.Connectivity;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetFactory;
 import carousel.api.knet.KnetListener;
@@ -136,5 +137,24 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
     @Override
     public void hostGone(int hostId) {
         totem.memberGone(hostId);
+    }
+
+    @Override
+    public Connectivity connectivity() {
+        return knet.connectivity();
+    }
+
+    @Override
+    public void connectivityChanged() {
+        totem.connectivityChanged();
+    }
+
+    /** See {@link carousel.api.node.Node#releaseQuarantine}. */
+    public void releaseQuarantine(int quarantinedNodeId) {
+        if (!totem.releaseQuarantine(quarantinedNodeId)) {
+            throw new CorosyncException(
+                    CorosyncStatus.NOT_EXIST,
+                    "Node " + Integer.toUnsignedString(quarantinedNodeId) + " is not quarantined.");
+        }
     }
 }

@@ -63,6 +63,7 @@ public final class Gathering {
     /** Starts a gather round: sends a join and waits for the joins of the other nodes (G-1). */
     public void begin() {
         proc.add(context.nodeId);
+        proc.addAll(states.failover().neededFor(candidates()));
         consensus.setTo(context.nodeId);
         sendJoin();
         context.start(joinTimer, joinMillis());
@@ -113,12 +114,33 @@ public final class Gathering {
         }
     }
 
+    /** Marks nodes as failed without waiting for the token and consensus timeouts (E-2). */
+    public void fail(NodeSet nodes, GatherReason reason) {
+        proc.addAll(nodes);
+        failed.addAll(nodes);
+        states.gather(reason);
+    }
+
+    /** Makes this node the only candidate. */
+    public void keepOnlySelf() {
+        proc.setTo(context.nodeId);
+        failed.clear();
+        failedToReceive = false;
+    }
+
+    /** Returns the nodes that the ring depends on in its current state. The set must not be modified. */
+    public NodeSet expectedMembers() {
+        return states.is(RingState.GATHER) ? candidates() : context.newMembers;
+    }
+
     /**
      * Adds the sender of a message or merge detect from another ring to the candidates and enters GATHER. In GATHER,
      * ignores senders that are already candidates (totem-protocol 5).
      */
     public void foreignDatagramReceived(int sender, GatherReason whenOperational, GatherReason whenGather) {
-        if (sender == 0 || sender == context.nodeId) {
+        if (sender == 0
+                || sender == context.nodeId
+                || !(proc.contains(sender) || states.failover().admits(sender))) {
             return;
         }
         if (states.is(RingState.OPERATIONAL)) {
@@ -155,7 +177,8 @@ public final class Gathering {
         }
         boolean isLeave = Join.isLeave(join, at);
         context.recordRingSequence(ringSequence);
-        if (!isToBeProcessed(sender, ringSequence)) {
+        if (!isToBeProcessed(sender, ringSequence)
+                || !states.failover().admitsJoin(sender, proc.contains(sender), theirProc, theirFailed)) {
             return;
         }
         if (isLeave && context.members.contains(sender)) {
@@ -177,7 +200,9 @@ public final class Gathering {
                 !theirFailed.contains(context.nodeId) && !(isOld && context.members.contains(sender));
             case GATHER -> true;
             // J-2, J-6: only joins from the new ring's members count, and stale ones only if they add a candidate.
-            case COMMIT -> (!isOld || namesFurtherCandidate()) && context.newMembers.contains(sender);
+            case COMMIT ->
+                (!isOld || (sender != context.nodeId && namesFurtherCandidate()))
+                        && context.newMembers.contains(sender);
             case RECOVERY -> !isOld && context.newMembers.contains(sender); // J-2: current joins of new members only
         };
     }

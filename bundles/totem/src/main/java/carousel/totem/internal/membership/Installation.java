@@ -92,6 +92,11 @@ public final class Installation {
         }
     }
 
+    /** Returns the members that left without a leave message. Valid after {@link #announceTransition}. */
+    public NodeSet lost() {
+        return silent;
+    }
+
     /** Decapsulates the old ring's messages from the recovery messages (I-1). */
     private void decapsulate() {
         MessageWindow recovered = context.recoveryWindow;

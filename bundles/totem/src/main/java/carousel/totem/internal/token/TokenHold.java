@@ -29,6 +29,9 @@ public final class TokenHold {
 
     private boolean isHeld;
 
+    /** Whether the last token had the same seq as the one before. Unlike the count, a request does not reset it. */
+    private boolean wasIdleVisit;
+
     /** @param release releases the held token, as a received hold cancel does */
     TokenHold(RingContext context, RingStates states, TokenTimers timers, Runnable release) {
         this.context = context;
@@ -43,6 +46,7 @@ public final class TokenHold {
         seqUnchanged = 0;
         delay.reset();
         isHeld = false;
+        wasIdleVisit = false;
     }
 
     /** Determines from the token's message sequence number whether the ring is idle (T-2, T-3). */
@@ -56,6 +60,7 @@ public final class TokenHold {
             seqUnchanged = 0;
             delay.traffic(context.loop.nanoTime());
         }
+        wasIdleVisit = seq == lastSeq;
         lastSeq = seq;
         int limit = context.settings.seqnoUnchangedConst();
         boolean isAlone = context.newMembers.size() == 1; // a single member gets the token without delay
@@ -90,6 +95,17 @@ public final class TokenHold {
             ownRequest.start(0); // deferred, to batch the messages of this event loop iteration
             return;
         }
+        sendHoldCancel();
+    }
+
+    /** Sends another hold cancel if the representative could be holding the token. */
+    void repeatRequest() {
+        if (wasIdleVisit && !context.isRepresentative()) {
+            sendHoldCancel();
+        }
+    }
+
+    private void sendHoldCancel() {
         HoldCancel.put(holdCancel, 0, context.nodeId, context.ringId);
         context.statistics.count(RingCounter.TOKEN_HOLD_CANCEL_TX);
         context.network.broadcast(holdCancel, true);

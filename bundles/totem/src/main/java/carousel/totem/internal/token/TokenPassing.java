@@ -82,7 +82,7 @@ public final class TokenPassing {
         delayTimer = context.newTimer(this::sendToken);
         flowControl = new FlowControl(context);
         retransmitList = new RetransmitList(context);
-        timers = new TokenTimers(context, states);
+        timers = new TokenTimers(context, states, this::tokenRetransmitted);
         heartbeat = new TokenHeartbeat(context, states);
         hold = new TokenHold(context, states, timers, this::holdCancelReceived);
     }
@@ -108,7 +108,7 @@ public final class TokenPassing {
     /** Resets flow control and starts the timers for the commit token (K-2.6). */
     public void committed() {
         flowControl.reset();
-        timers.tokenSent();
+        timers.commitTokenSent();
     }
 
     /** Resets the sequence numbers and starts the timers for a new ring. */
@@ -117,7 +117,7 @@ public final class TokenPassing {
         aruCount = 0;
         lastAru = context.start.messageSeq();
         hold.reset();
-        timers.tokenSent();
+        timers.commitTokenSent();
     }
 
     /** Processes a token visit. Ignores duplicate tokens and tokens from other rings. */
@@ -150,6 +150,7 @@ public final class TokenPassing {
         long nowNanos = context.loop.nanoTime();
         context.statistics.tokenTimes.received(nowNanos, waiting);
         pace.received(nowNanos);
+        timers.retransmission().tokenReceived(nowNanos);
         int allowed = flowControl.allowed(token, waiting);
         int retransmitted = retransmitList.serve(token, window, allowed); // T-8: retransmit
         retransmitList.request(token, window); // T-9: request missing messages
@@ -158,6 +159,9 @@ public final class TokenPassing {
         updateAru(token, window); // T-11: lower or advance the token's aru
         boolean isAruUnchanged = OrfToken.aru(token, 0) == previousAru && OrfToken.aruAddr(token, 0) != 0;
         aruCount = isAruUnchanged ? aruCount + 1 : 0;
+        if (aruCount > 2 * context.settings.missCountConst()) {
+            states.failover().probePaths(); // retransmissions do not arrive either, so a path may drop large packets
+        }
         if (hasFailedToReceive(token)) { // T-12: this node must leave the ring
             RingContext.LOG.error("FAILED TO RECEIVE");
             states.gathering().reportFailedToReceive();
@@ -206,7 +210,7 @@ public final class TokenPassing {
         if (!context.running || states.is(RingState.GATHER)) {
             return;
         }
-        timers.tokenSent();
+        timers.tokenSent(hold.isHeld());
         if (isHeldHere) {
             timers.startHold();
             heartbeat.cancel();
@@ -304,8 +308,20 @@ public final class TokenPassing {
             if (isResumable && !context.lastToken.isSent()) {
                 resumeVisit();
             } else {
-                context.lastToken.send();
+                timers.releaseToken();
             }
+        }
+        timers.retransmission().tokenRequested();
+    }
+
+    /**
+     * Requests the token again, because the representative may hold it unnoticed: a hold cancel was lost, or a Corosync
+     * representative has counted duplicate tokens as idle visits (T-18).
+     */
+    private void tokenRetransmitted() {
+        if (states.is(RingState.OPERATIONAL)
+                && (sendQueues.isTokenWanted() || timers.retransmission().isNextLegacyRepresentative())) {
+            hold.repeatRequest();
         }
     }
 
@@ -323,7 +339,7 @@ public final class TokenPassing {
             updateAru(token, context.ringWindow);
             hold.end();
         }
-        context.lastToken.send();
+        timers.releaseToken();
         delivery.deliverContiguous(context.ringWindow);
     }
 

@@ -18,7 +18,7 @@ public final class TokenTimers {
     private final RingContext context;
     private final RingStates states;
     private final LoopTimer token;
-    private final LoopTimer retransmit;
+    private final TokenRetransmission retransmission;
     private final LoopTimer warning;
     private final LoopTimer hold;
     private final LoopTimer merge;
@@ -26,22 +26,38 @@ public final class TokenTimers {
             ByteBuffer.allocateDirect(MergeDetect.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
     private long tokenSeenNanos;
 
-    TokenTimers(RingContext context, RingStates states) {
+    /** @param retransmitted runs after each early retransmission of the token */
+    TokenTimers(RingContext context, RingStates states, Runnable retransmitted) {
         this.context = context;
         this.states = states;
         token = context.newTimer(states::tokenLost);
-        retransmit = context.newTimer(this::retransmit);
+        retransmission = new TokenRetransmission(context, states.failover(), retransmitted);
         warning = context.newTimer(this::warn);
-        hold = context.newTimer(context.lastToken::send);
+        hold = context.newTimer(this::releaseToken);
         merge = context.newTimer(this::detectMerge);
     }
 
-    /** Restarts the loss, retransmit and warning timers after a token or commit token was sent (T-15). */
-    public void tokenSent() {
+    /** Restarts the loss, retransmit and warning timers after a token was sent or is held (T-15). */
+    public void tokenSent(boolean isHeld) {
+        startLossTimers();
+        retransmission.tokenSent(tokenSeenNanos, isHeld);
+        states.failover().tokenSent(tokenSeenNanos);
+    }
+
+    /** Restarts the same timers after a commit token was sent. */
+    void commitTokenSent() {
+        startLossTimers();
+        retransmission.commitTokenSent(tokenSeenNanos);
+    }
+
+    private void startLossTimers() {
         context.start(token, context.settings.tokenMillis());
-        context.start(retransmit, context.settings.tokenRetransmitMillis());
         tokenSeenNanos = context.loop.nanoTime();
         startWarning();
+    }
+
+    TokenRetransmission retransmission() {
+        return retransmission;
     }
 
     /** Starts the loss timer while this node waits for another node's commit token (G-5). */
@@ -51,7 +67,7 @@ public final class TokenTimers {
 
     void cancelAll() {
         token.cancel();
-        retransmit.cancel();
+        retransmission.cancel();
         warning.cancel();
         hold.cancel();
         merge.cancel();
@@ -59,7 +75,7 @@ public final class TokenTimers {
 
     /** Starts the hold timer. When it expires, the token of the idle ring makes one rotation (H-1). */
     void startHold() {
-        context.start(hold, context.settings.holdMillis());
+        hold.start(states.failover().holdNanos());
     }
 
     void stopHold() {
@@ -76,9 +92,12 @@ public final class TokenTimers {
         merge.cancel();
     }
 
-    private void retransmit() {
+    /** Sends the token that this node holds, or a duplicate if it has already been sent. */
+    void releaseToken() {
+        if (!context.lastToken.isSent()) {
+            states.failover().tokenSent(context.loop.nanoTime());
+        }
         context.lastToken.send();
-        context.start(retransmit, context.settings.tokenRetransmitMillis());
     }
 
     private void warn() {

@@ -1,0 +1,39 @@
+package carousel.api.totem;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * An immutable snapshot of a ring member's failure detection.
+ *
+ * @param mode how failed members of the current ring are evicted
+ * @param evictionMillis how long a member must be unresponsive before it is evicted in this mode
+ * @param legacyMembers the members that use Corosync's timing, which make the mode {@link Mode#MIXED}
+ * @param quarantined the nodes that are known to be quarantined, in ascending order of id
+ * @param recentFaults the last 32 faults, oldest first
+ * @param faultCounts the number of faults of each kind since the member was created; a missing kind means 0
+ * @param tokenRetransmits the number of tokens that this member has retransmitted
+ */
+public record FailoverStatus(
+        Mode mode,
+        long evictionMillis,
+        List<Integer> legacyMembers,
+        List<QuarantinedNode> quarantined,
+        List<NodeFault> recentFaults,
+        Map<NodeFault.Kind, Long> faultCounts,
+        long tokenRetransmits) {
+
+    /** The status of a node that has no failure detection of its own, such as a satellite. */
+    public static final FailoverStatus OFF =
+            new FailoverStatus(Mode.COROSYNC, 0, List.of(), List.of(), List.of(), Map.of(), 0);
+
+    /** The ways in which failed members are evicted. */
+    public enum Mode {
+        /** All members support fast eviction, whose time does not depend on the size of the ring. */
+        FAST,
+        /** Some members use Corosync's timing, so all evictions wait for the token and consensus timeouts. */
+        MIXED,
+        /** This node is configured to use Corosync's exact timing. */
+        COROSYNC
+    }
+}

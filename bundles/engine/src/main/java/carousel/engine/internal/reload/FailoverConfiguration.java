@@ -1,0 +1,101 @@
+package carousel.engine.internal.reload;
+
+import carousel.api.cmap.CmapValue;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.NodeConfiguration;
+import carousel.api.config.QuorumConfiguration;
+import carousel.api.knet.ConnectivitySettings;
+import carousel.api.totem.FailoverSettings;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Derives the settings of adaptive failure detection from the configuration. */
+final class FailoverConfiguration {
+    private static final long DEFAULT_TOKEN_MILLIS = 3000;
+
+    /** Keeps the sum of all votes within an int. */
+    private static final long MAX_VOTES = 1 << 20;
+
+    private FailoverConfiguration() {}
+
+    static FailoverSettings forRing(ClusterConfiguration configuration) {
+        if (!isAdaptive(configuration)) {
+            return FailoverSettings.OFF;
+        }
+        Map<Integer, Integer> votes = votes(configuration);
+        return new FailoverSettings(
+                true,
+                baseTokenMillis(configuration),
+                evictionMillis(configuration),
+                number(configuration, "totem.quarantine_time", FailoverSettings.DEFAULT_QUARANTINE_MILLIS),
+                votes,
+                expectedVotes(configuration.quorum(), votes));
+    }
+
+    static ConnectivitySettings forLinks(ClusterConfiguration configuration) {
+        return new ConnectivitySettings(
+                isAdaptive(configuration),
+                baseTokenMillis(configuration),
+                number(configuration, "totem.config_version", 0),
+                digest(configuration));
+    }
+
+    private static boolean isAdaptive(ClusterConfiguration configuration) {
+        return !"corosync".equals(configuration.keys().get("totem.failure_detection"));
+    }
+
+    private static long baseTokenMillis(ClusterConfiguration configuration) {
+        long configured = number(configuration, "totem.token", 0);
+        return Math.min(
+                configured == 0 ? DEFAULT_TOKEN_MILLIS : configured,
+                configuration.totem().tokenMillis());
+    }
+
+    /** An administrator who sets the coefficient or the consensus timeout relies on the time that they add. */
+    private static long evictionMillis(ClusterConfiguration configuration) {
+        long tokenMillis = configuration.keys().containsKey("totem.token_coefficient")
+                ? configuration.totem().tokenMillis()
+                : baseTokenMillis(configuration);
+        return tokenMillis + number(configuration, "totem.consensus", 0);
+    }
+
+    private static Map<Integer, Integer> votes(ClusterConfiguration configuration) {
+        Map<Integer, Integer> votes = new TreeMap<>();
+        for (NodeConfiguration node : configuration.nodes()) {
+            long configured = configuration.quorum().nodeVotes().getOrDefault(node.nodeId(), 1L);
+            votes.put(node.nodeId(), (int) Math.min(configured, MAX_VOTES));
+        }
+        return votes;
+    }
+
+    /** Errs on the high side, because a majority of these votes must be quorate without the help of a device. */
+    private static int expectedVotes(QuorumConfiguration quorum, Map<Integer, Integer> votes) {
+        long total = votes.values().stream().mapToLong(Integer::longValue).sum();
+        QuorumConfiguration.Device device = quorum.device();
+        if (device != null) {
+            Long deviceVotes = device.votes();
+            total += deviceVotes == null ? total - 1 : deviceVotes;
+        }
+        Long expected = quorum.expectedVotes();
+        return (int) Math.min(expected == null ? total : Math.max(expected, total), Integer.MAX_VALUE);
+    }
+
+    /** Hashes the settings that must be equal on all nodes. The nodes compare it to report mismatches. */
+    private static int digest(ClusterConfiguration configuration) {
+        QuorumConfiguration quorum = configuration.quorum();
+        Map<Integer, Integer> votes = votes(configuration);
+        return String.join(
+                        " ",
+                        configuration.clusterName(),
+                        votes.toString(),
+                        configuration.totem().tokenMillis() + "+"
+                                + configuration.totem().consensusMillis(),
+                        quorum.provider() + "/" + expectedVotes(quorum, votes),
+                        quorum.twoNode() + "/" + quorum.autoTieBreaker() + "/" + quorum.lastManStanding())
+                .hashCode();
+    }
+
+    private static long number(ClusterConfiguration configuration, String key, long absent) {
+        return configuration.map().get(key) instanceof CmapValue.IntegerValue value ? value.number() : absent;
+    }
+}

@@ -1,0 +1,53 @@
+package carousel.totem.internal.failover;
+
+import carousel.api.knet.Connectivity;
+import carousel.api.totem.TotemNetwork;
+import carousel.totem.internal.NodeSet;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** The ring's network. During a quarantine it limits broadcasts to the members, so that no other ring starts a merge. */
+public final class ConfinableNetwork implements TotemNetwork {
+    private final TotemNetwork network;
+    private final int localNodeId;
+    private @Nullable NodeSet recipients;
+
+    public ConfinableNetwork(TotemNetwork network, int localNodeId) {
+        this.network = network;
+        this.localNodeId = localNodeId;
+    }
+
+    /** Limits broadcasts to a set, which is not copied, or removes the limit if it is null. */
+    void confineTo(@Nullable NodeSet nodes) {
+        recipients = nodes;
+    }
+
+    @Override
+    public void broadcast(ByteBuffer datagram, boolean loopback) {
+        NodeSet nodes = recipients;
+        if (nodes == null) {
+            network.broadcast(datagram, loopback);
+            return;
+        }
+        for (int i = 0; i < nodes.size(); i++) {
+            if (loopback || nodes.get(i) != localNodeId) {
+                network.unicast(nodes.get(i), datagram);
+            }
+        }
+    }
+
+    @Override
+    public void unicast(int nodeId, ByteBuffer datagram) {
+        network.unicast(nodeId, datagram);
+    }
+
+    @Override
+    public int preferredDatagramBytes() {
+        return network.preferredDatagramBytes();
+    }
+
+    @Override
+    public Connectivity connectivity() {
+        return network.connectivity();
+    }
+}

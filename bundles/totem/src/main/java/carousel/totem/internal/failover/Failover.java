@@ -1,0 +1,381 @@
+package carousel.totem.internal.failover;
+
+import carousel.api.loop.LoopTimer;
+import carousel.api.totem.FailoverSettings;
+import carousel.api.totem.FailoverStatus;
+import carousel.api.totem.FailoverStatus.Mode;
+import carousel.api.totem.NodeFault.Kind;
+import carousel.api.totem.QuarantinedNode;
+import carousel.api.totem.QuarantinedNode.Reason;
+import carousel.api.totem.RingState;
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.RingStates;
+import carousel.totem.internal.membership.GatherReason;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Connects failure detection and quarantine to the ring. The ring reports its events here. While anything is wrong, a
+ * timer probes the peers, evaluates the measurements and changes the membership. A healthy ring runs no timer.
+ */
+public final class Failover {
+    private final RingContext context;
+    private final RingStates states;
+    private final Peers peers;
+    private final FaultLog faults;
+    private final FailureDetector detector;
+    private final PathQuality quality;
+    private final Quarantine quarantine;
+    private final QuarantinedPeers quarantinedPeers;
+    private final Readmission readmission;
+    private final LoopTimer timer;
+
+    /** Whether all members support fast eviction (E-1). */
+    private boolean isFast;
+
+    private boolean isTokenLate;
+    private long tokenSentNanos;
+
+    /** Set if the quorum service denies quorum to the installed ring, whatever its votes are. */
+    private boolean isQuorumDenied;
+
+    /** Set if this node must leave its ring at the next check. */
+    private boolean mustWithdraw;
+
+    private long checkedNanos;
+
+    /** Since when the checks have run on time. */
+    private long steadySinceNanos;
+
+    /** Until when an administrator's release overrides slow paths. */
+    private long pardonedUntilNanos;
+
+    private RingNote published = RingNote.NONE;
+
+    public Failover(RingContext context, RingStates states) {
+        this.context = context;
+        this.states = states;
+        peers = new Peers(context);
+        faults = new FaultLog(context);
+        detector = new FailureDetector(context, peers);
+        quality = new PathQuality(context, peers);
+        quarantine = new Quarantine(context, peers, faults);
+        quarantinedPeers = new QuarantinedPeers(context, peers, faults);
+        readmission = new Readmission(context, peers);
+        timer = context.newTimer(this::check);
+        tokenSentNanos = context.loop.nanoTime();
+        pardonedUntilNanos = tokenSentNanos;
+    }
+
+    public void configure(FailoverSettings settings) {
+        peers.configure(settings);
+        published = RingNote.NONE;
+        if (!settings.enabled()) {
+            timer.cancel();
+            isFast = false;
+            quality.reset();
+            quarantine.release("adaptive failure detection was disabled");
+        }
+        scheduleCheck();
+    }
+
+    public boolean isEnabled() {
+        return peers.settings().enabled();
+    }
+
+    public boolean isFast() {
+        return isFast;
+    }
+
+    public boolean isLegacy(int nodeId) {
+        return nodeId != context.nodeId && peers.isLegacy(nodeId);
+    }
+
+    public FailoverTiming timing() {
+        return peers.timing();
+    }
+
+    /** Returns how long an idle ring holds the token. With fast eviction, the token is also the heartbeat. */
+    public long holdNanos() {
+        long configured = TimeUnit.MILLISECONDS.toNanos(context.settings.holdMillis());
+        return isFast ? Math.min(configured, timing().holdNanos()) : configured;
+    }
+
+    /** Records that this node has forwarded a token, or has released the one that it held. */
+    public void tokenSent(long nowNanos) {
+        tokenSentNanos = nowNanos;
+        isTokenLate = false;
+    }
+
+    /** Starts probing because the token has not returned in time. */
+    public void tokenLate() {
+        isTokenLate = true;
+        probePaths();
+        scheduleCheck();
+    }
+
+    /** Probes the paths to all peers. The link layer limits the rate. */
+    public void probePaths() {
+        if (isEnabled()) {
+            peers.links().probeAll();
+        }
+    }
+
+    /** Evaluates the situation soon, because the ring state or the measurements have changed. */
+    public void scheduleCheck() {
+        if (isEnabled() && context.running && !timer.isRunning()) {
+            checkedNanos = context.loop.nanoTime();
+            steadySinceNanos = checkedNanos;
+            timer.start(timing().checkNanos());
+        }
+    }
+
+    private void check() {
+        long nowNanos = context.loop.nanoTime();
+        long elapsedNanos = Math.max(0, nowNanos - checkedNanos);
+        checkedNanos = nowNanos;
+        // Keeps scheduleCheck() from starting over when this check changes the ring state.
+        timer.start(timing().checkNanos());
+        boolean wasPaused = elapsedNanos > timing().checkNanos() + timing().steadyNanos();
+        if (wasPaused) {
+            steadySinceNanos = nowNanos;
+        } else {
+            quality.update(elapsedNanos);
+        }
+        isFast = legacyMembers().isEmpty();
+        quarantinedPeers.update();
+        updateQuarantine(elapsedNanos > timing().tokenNanos() / 2);
+        updateMembership(nowNanos);
+        publish();
+        if (isStalled() || quarantine.isActive() || quality.isBadNow()) {
+            probePaths();
+        } else if (!published.isDegraded() && areMembersResponsive()) {
+            timer.cancel();
+        }
+    }
+
+    private boolean isStalled() {
+        return isTokenLate || !states.is(RingState.OPERATIONAL);
+    }
+
+    private boolean areMembersResponsive() {
+        return peers.select(context.members, id -> !peers.isResponsive(id)).isEmpty();
+    }
+
+    /** The ring being formed counts too, because other nodes may already have installed it. */
+    private NodeSet legacyMembers() {
+        NodeSet legacy = peers.select(context.members, peers::isLegacy);
+        legacy.addAll(peers.select(context.newMembers, peers::isLegacy));
+        return legacy;
+    }
+
+    private void updateQuarantine(boolean wasPaused) {
+        if (quarantine.isActive()) {
+            quality.reset();
+            quarantine.update(wasPaused);
+            if (quarantinedPeers.isOwnReleaseRequested()) {
+                release(context.nodeId);
+            }
+        } else if (peers.isQuarantineEnabled() && checkedNanos - pardonedUntilNanos >= 0 && quality.isAtFault()) {
+            if (context.members.size() > 1) {
+                states.gathering().sendLeave();
+            }
+            quarantine.degraded(quality.isSlow() ? Reason.SLOW : Reason.FLAPPING, quality.evidence());
+            mustWithdraw = true;
+        }
+    }
+
+    private void updateMembership(long nowNanos) {
+        boolean withdraw = mustWithdraw;
+        mustWithdraw = false;
+        NodeSet candidates = states.gathering().expectedMembers();
+        if (candidates.size() <= 1) {
+            return;
+        }
+        // After a pause, the responses may still be waiting in the receive queue.
+        long steadyNanos = nowNanos - steadySinceNanos;
+        boolean isForming = states.is(RingState.COMMIT) || states.is(RingState.RECOVERY);
+        if (withdraw
+                || (!isForming && detector.isEvicted())
+                || (isFast && steadyNanos >= 2 * timing().checkNanos() && isIsolated(candidates))) {
+            states.withdraw();
+            return;
+        }
+        NodeSet failed = quarantine.isActive() ? new NodeSet() : detector.quarantined(candidates);
+        if (failed.isEmpty() && isFast && isStalled() && steadyNanos >= timing().steadyNanos()) {
+            failed = detector.failed(candidates, isTokenOverdue());
+        }
+        if (!failed.isEmpty()) {
+            states.gathering().fail(failed, GatherReason.MEMBERS_UNRESPONSIVE);
+        }
+    }
+
+    private boolean isIsolated(NodeSet candidates) {
+        // A ring that is already being committed without the lost members is about to end the quorum anyway.
+        boolean isAboutToInstall = states.is(RingState.RECOVERY)
+                && candidates.allMatch(id -> id == context.nodeId || peers.isResponsive(id));
+        return !isAboutToInstall && detector.isIsolated();
+    }
+
+    /**
+     * Returns whether this node's successor, if it was cut off after it received the token, has had time to notice that
+     * and to wait for the eviction time itself.
+     */
+    private boolean isTokenOverdue() {
+        return isStalled() && checkedNanos - tokenSentNanos >= timing().idleNanos() + timing().evictionNanos();
+    }
+
+    private void publish() {
+        RingNote note = new RingNote(
+                isFast,
+                isTokenOverdue(),
+                !isQuorumDenied && peers.isMajorityWithSelf(peers.select(context.members, peers::isResponsive)),
+                quality.isDegraded(),
+                context.installedRingId.sequence(),
+                peers.settings().evictionMillis(),
+                quarantine.reason(),
+                quarantine.remainingSeconds(),
+                quarantinedPeers.releases());
+        ByteBuffer bytes = note.encode();
+        if (!bytes.equals(published.encode())) {
+            peers.links().publish(bytes);
+        }
+        published = note;
+    }
+
+    /**
+     * Records why members left, after a new ring was installed.
+     *
+     * @param lost the members of the previous ring that left without a leave message
+     */
+    public void installed(NodeSet lost) {
+        if (!isEnabled()) {
+            return;
+        }
+        isQuorumDenied = false;
+        isFast = legacyMembers().isEmpty();
+        readmission.installed();
+        NodeSet silent = peers.select(lost, id -> !context.members.contains(id) && !peers.isResponsive(id));
+        if (!peers.isMajority(lost)) {
+            silent.toList().forEach(this::evicted);
+        } else if (!quarantine.isActive()) {
+            String cause = silent.isEmpty()
+                    ? "they formed a ring without it, for example because it was paused"
+                    : "node " + Integer.toUnsignedString(silent.get(0)) + " has not responded for "
+                            + silence(silent.get(0));
+            faults.add(context.nodeId, Kind.ISOLATED, "was separated from " + FaultLog.nodes(lost) + ": " + cause);
+            quality.reset();
+            quarantine.separated();
+        }
+        publish();
+        scheduleCheck();
+    }
+
+    private void evicted(int nodeId) {
+        NodeSet observers =
+                peers.select(context.members, id -> detector.reportsSilent(id, nodeId, timing().responsiveNanos()));
+        faults.add(
+                nodeId,
+                Kind.UNRESPONSIVE,
+                "was removed from the ring: it has not responded for " + silence(nodeId)
+                        + (observers.isEmpty() ? "" : ", as confirmed by " + FaultLog.nodes(observers)));
+        readmission.evicted(nodeId);
+    }
+
+    private String silence(int nodeId) {
+        return FaultLog.seconds(peers.links().unansweredNanos(nodeId));
+    }
+
+    /** Returns whether a node that is not a candidate may become one. */
+    public boolean admits(int nodeId) {
+        if (quarantine.isActive()) {
+            return false;
+        }
+        if (!isEnabled()
+                || !published.hasMajority()
+                || (!peers.note(nodeId).isQuarantined() && readmission.admits(nodeId))) {
+            return true;
+        }
+        probePaths();
+        return false;
+    }
+
+    /** Returns whether a join may be processed. A quarantined node ignores other rings unless they need it. */
+    public boolean admitsJoin(int sender, boolean isCandidate, NodeSet proc, NodeSet failed) {
+        if (!quarantine.isActive()) {
+            return isCandidate || admits(sender);
+        }
+        if (sender == context.nodeId || (isCandidate && context.members.containsAll(proc))) {
+            return context.members.containsAll(proc);
+        }
+        NodeSet proposed = peers.select(proc, id -> !failed.contains(id));
+        if (quarantine.isNeededFor(proposed)) {
+            quarantine.release("the other nodes need its vote for quorum");
+            publish();
+            return true;
+        }
+        // Another member of this node's minority is merging with a ring that this node must not join.
+        mustWithdraw |= isCandidate;
+        return false;
+    }
+
+    /** Returns the quarantined nodes that turn these candidates into a majority, or none if that is not needed. */
+    public NodeSet neededFor(NodeSet candidates) {
+        if (!isEnabled() || quarantine.isActive() || peers.isMajority(candidates)) {
+            return new NodeSet();
+        }
+        NodeSet invited = peers.select(id -> peers.note(id).isQuarantined() && peers.isReachable(id));
+        invited.addAll(candidates);
+        return peers.isMajority(invited) ? invited : new NodeSet();
+    }
+
+    /** Takes note of the quorum service's decision for the installed ring. */
+    public void setQuorate(boolean quorate) {
+        isQuorumDenied = !quorate;
+        if (quorate && states.is(RingState.OPERATIONAL)) {
+            quarantine.release("its ring is quorate");
+        }
+        scheduleCheck();
+    }
+
+    /** Releases a node at an administrator's request. Returns false if it is not quarantined. */
+    public boolean release(int nodeId) {
+        scheduleCheck();
+        if (nodeId != context.nodeId) {
+            return quarantinedPeers.release(nodeId);
+        }
+        if (!quarantine.isActive()) {
+            return false;
+        }
+        pardonedUntilNanos = context.loop.nanoTime() + timing().memoryNanos();
+        quarantine.release("an administrator released it");
+        publish();
+        return true;
+    }
+
+    public FailoverStatus status() {
+        List<Integer> legacy = isEnabled() ? legacyMembers().toList() : List.of();
+        Mode adaptiveMode = legacy.isEmpty() ? Mode.FAST : Mode.MIXED;
+        Mode mode = isEnabled() ? adaptiveMode : Mode.COROSYNC;
+        long corosyncMillis = context.settings.tokenMillis() + context.settings.consensusMillis();
+        List<QuarantinedNode> quarantined = new ArrayList<>(isEnabled() ? quarantinedPeers.list() : List.of());
+        Reason reason = quarantine.reason();
+        if (reason != null) {
+            quarantined.add(new QuarantinedNode(
+                    context.nodeId, reason, TimeUnit.SECONDS.toMillis(quarantine.remainingSeconds())));
+            quarantined.sort(Comparator.comparingInt(QuarantinedNode::nodeId));
+        }
+        return new FailoverStatus(
+                mode,
+                mode == Mode.FAST ? Math.min(peers.settings().evictionMillis(), corosyncMillis) : corosyncMillis,
+                legacy,
+                List.copyOf(quarantined),
+                faults.recent(),
+                faults.counts(),
+                context.statistics.tokenRetransmits);
+    }
+}

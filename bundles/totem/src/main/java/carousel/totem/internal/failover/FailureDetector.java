@@ -1,0 +1,97 @@
+package carousel.totem.internal.failover;
+
+import carousel.api.knet.Connectivity;
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import java.util.concurrent.TimeUnit;
+
+/** Decides which members have failed (E-2), and whether this node is the one that is cut off (E-3, E-4). */
+final class FailureDetector {
+    private final RingContext context;
+    private final Peers peers;
+
+    FailureDetector(RingContext context, Peers peers) {
+        this.context = context;
+        this.peers = peers;
+    }
+
+    /**
+     * Returns the candidates to evict now, which are either all unresponsive candidates or none (E-2). Members adopt
+     * each other's failed lists. If this node accused only some, a member that it cannot hear, and so has not consulted,
+     * could adopt a false accusation.
+     */
+    NodeSet failed(NodeSet candidates, boolean isTokenOverdue) {
+        NodeSet suspects = peers.select(candidates, id -> !peers.isLegacy(id) && !peers.isResponsive(id));
+        if (suspects.isEmpty()) {
+            return suspects;
+        }
+        NodeSet observers = peers.select(context.members, id -> candidates.contains(id) && !suspects.contains(id));
+        // A side that may be quorate takes longer, so that the other side has given up its quorum by then.
+        boolean isMinority = peers.isMajority(peers.select(context.members, suspects::contains));
+        boolean mayEvict = isMinority
+                || (isTokenOverdue
+                        && observers.allMatch(id -> peers.note(id).isTokenOverdue())
+                        && suspects.allMatch(id ->
+                                !context.members.contains(id) || peers.note(id).isFast()));
+        return mayEvict && suspects.allMatch(id -> isConfirmedSilent(id, observers)) ? suspects : new NodeSet();
+    }
+
+    private boolean isConfirmedSilent(int suspect, NodeSet observers) {
+        long limitNanos = evictionNanos(suspect);
+        return peers.links().unansweredNanos(suspect) >= limitNanos
+                && observers.allMatch(observer -> reportsSilent(observer, suspect, limitNanos));
+    }
+
+    /** Returns whether an observer has recently reported that the node did not respond for this long. */
+    boolean reportsSilent(int observer, int nodeId, long nanos) {
+        Connectivity links = peers.links();
+        return links.reportAgeNanos(observer, nodeId) < peers.timing().responsiveNanos()
+                && links.reportedUnansweredNanos(observer, nodeId) >= nanos;
+    }
+
+    /** Returns the longer of both nodes' eviction times, plus a margin for the delay of the first probe. */
+    private long evictionNanos(int nodeId) {
+        long theirs = TimeUnit.MILLISECONDS.toNanos(peers.note(nodeId).evictionMillis());
+        return Math.max(peers.timing().evictionNanos(), theirs) + peers.timing().checkNanos();
+    }
+
+    /**
+     * Returns whether a majority of the members may have evicted this node (E-3). If other members still respond, they
+     * get some time to form a ring with it first.
+     */
+    boolean isIsolated() {
+        boolean isAlone = peers.select(context.members, peers::isResponsive).isEmpty();
+        long graceNanos = peers.timing().graceNanos();
+        Connectivity links = peers.links();
+        return peers.isMajority(peers.select(
+                context.members,
+                id -> (isAlone && links.unansweredNanos(id) >= evictionNanos(id))
+                        || links.unansweredWallNanos(id) >= evictionNanos(id) + graceNanos));
+    }
+
+    /** Returns whether a member reports that it has formed a majority ring without this node (E-4). */
+    boolean isEvicted() {
+        return !peers.select(
+                        context.members, id -> hasLeft(id) && peers.note(id).hasMajority())
+                .isEmpty();
+    }
+
+    /**
+     * Returns the candidates that will not join because they are quarantined. A member's leave message may have been
+     * lost, and another node may have become a candidate just before its quarantine.
+     */
+    NodeSet quarantined(NodeSet candidates) {
+        boolean areDispensable = peers.isMajorityWithSelf(
+                peers.select(candidates, id -> !peers.note(id).isQuarantined()));
+        return peers.select(
+                candidates,
+                id -> peers.note(id).isQuarantined()
+                        && areDispensable
+                        && (hasLeft(id) || !context.members.contains(id)));
+    }
+
+    /** A node cannot install a ring that includes this node before this node has committed to that ring. */
+    private boolean hasLeft(int nodeId) {
+        return Long.compareUnsigned(peers.note(nodeId).ringSequence(), context.ringId.sequence()) > 0;
+    }
+}

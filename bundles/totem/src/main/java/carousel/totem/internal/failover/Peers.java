@@ -1,0 +1,120 @@
+package carousel.totem.internal.failover;
+
+import carousel.api.knet.Connectivity;
+import carousel.api.knet.Route;
+import carousel.api.totem.FailoverSettings;
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import java.util.function.IntPredicate;
+
+/** Interprets the link layer's measurements of the other nodes, and counts their votes. */
+final class Peers {
+    /** The share of lost round trips that fast retransmission can no longer hide; about 45 % in each direction. */
+    private static final int MAX_LOSS_PERCENT = 70;
+
+    /** The limit for a node with Corosync's timing, which stalls the ring for each token that it loses. */
+    private static final int MAX_LEGACY_LOSS_PERCENT = 30;
+
+    private final RingContext context;
+    private final NodeSet configured = new NodeSet();
+    private FailoverSettings settings = FailoverSettings.OFF;
+    private FailoverTiming timing = FailoverTiming.of(settings);
+
+    Peers(RingContext context) {
+        this.context = context;
+    }
+
+    void configure(FailoverSettings next) {
+        settings = next;
+        timing = FailoverTiming.of(next);
+        configured.clear();
+        next.votes().keySet().forEach(configured::add);
+    }
+
+    FailoverSettings settings() {
+        return settings;
+    }
+
+    FailoverTiming timing() {
+        return timing;
+    }
+
+    /** Without measurements, a quarantined node could not find out that its links are healthy again. */
+    boolean isQuarantineEnabled() {
+        return settings.quarantineMillis() > 0 && !links().equals(Connectivity.NONE);
+    }
+
+    Connectivity links() {
+        return context.network.connectivity();
+    }
+
+    /** Returns the matching nodes of a set, without this node. */
+    NodeSet select(NodeSet nodes, IntPredicate condition) {
+        NodeSet selected = new NodeSet();
+        for (int i = 0; i < nodes.size(); i++) {
+            if (nodes.get(i) != context.nodeId && condition.test(nodes.get(i))) {
+                selected.add(nodes.get(i));
+            }
+        }
+        return selected;
+    }
+
+    /** Returns the matching configured nodes, without this node. */
+    NodeSet select(IntPredicate condition) {
+        return select(configured, condition);
+    }
+
+    RingNote note(int nodeId) {
+        return links().isCapable(nodeId) ? RingNote.decode(links().note(nodeId)) : RingNote.NONE;
+    }
+
+    /** Returns whether the node uses Corosync's timing: a daemon, an older Carousel node, or one configured so. */
+    boolean isLegacy(int nodeId) {
+        return !links().isCapable(nodeId);
+    }
+
+    /** Returns whether the node has no probe outstanding for long. */
+    boolean isResponsive(int nodeId) {
+        return links().unansweredNanos(nodeId) < timing.responsiveNanos();
+    }
+
+    /** Returns whether the node responds to probes at all, however slow its path is. */
+    boolean isReachable(int nodeId) {
+        return links().route(nodeId) != Route.NONE
+                && links().unansweredNanos(nodeId) < links().roundTripNanos(nodeId) + timing.responsiveNanos();
+    }
+
+    /** Returns whether the path to a reachable node is so slow or lossy that it would delay the ring. */
+    boolean isSlow(int nodeId) {
+        int maxLossPercent = isLegacy(nodeId) ? MAX_LEGACY_LOSS_PERCENT : MAX_LOSS_PERCENT;
+        return isReachable(nodeId)
+                && (links().roundTripNanos(nodeId) > timing.slowNanos()
+                        || links().lossPercent(nodeId) >= maxLossPercent);
+    }
+
+    boolean isHealthy(int nodeId) {
+        return isReachable(nodeId) && isResponsive(nodeId) && !isSlow(nodeId);
+    }
+
+    boolean isMajority(NodeSet nodes) {
+        return 2 * votes(nodes) > settings.expectedVotes();
+    }
+
+    /** Returns whether the nodes are a majority together with this node. */
+    boolean isMajorityWithSelf(NodeSet nodes) {
+        long own = nodes.contains(context.nodeId) ? 0 : votes(context.nodeId);
+        return 2 * (votes(nodes) + own) > settings.expectedVotes();
+    }
+
+    private long votes(NodeSet nodes) {
+        long sum = 0;
+        for (int i = 0; i < nodes.size(); i++) {
+            sum += votes(nodes.get(i));
+        }
+        return sum;
+    }
+
+    private int votes(int nodeId) {
+        return settings.votes().getOrDefault(nodeId, 0);
+    }
+}

@@ -1,0 +1,148 @@
+package carousel.totem.internal.failover;
+
+import carousel.api.totem.NodeFault.Kind;
+import carousel.api.totem.QuarantinedNode.Reason;
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's own quarantine (Q rules). The unstable node enforces it, so the other nodes need no agreement about it,
+ * and it also protects a ring of Corosync daemons.
+ */
+final class Quarantine {
+    private static final int MAX_DOUBLINGS = 5;
+
+    private final RingContext context;
+    private final Peers peers;
+    private final FaultLog faults;
+
+    private @Nullable Reason reason;
+
+    /** Separations from the majority, each within the memory time of the previous separation or release. */
+    private int failures;
+
+    private long lastFailureNanos;
+    private long healthySinceNanos;
+    private long dispensableAtNanos;
+
+    Quarantine(RingContext context, Peers peers, FaultLog faults) {
+        this.context = context;
+        this.peers = peers;
+        this.faults = faults;
+    }
+
+    @Nullable
+    Reason reason() {
+        return reason;
+    }
+
+    boolean isActive() {
+        return reason != null;
+    }
+
+    /** Counts a separation from the majority, and enters quarantine if it is not the first. */
+    void separated() {
+        countFailure();
+        if (failures > 1 && !peers.isMajority(context.members)) {
+            enter(Reason.FLAPPING, "it lost contact with the majority " + failures + " times in quick succession");
+        }
+    }
+
+    /** Enters quarantine because this node's paths delay the ring. */
+    void degraded(Reason why, String evidence) {
+        countFailure();
+        failures = Math.max(failures, 2);
+        enter(why, evidence);
+    }
+
+    private void countFailure() {
+        long nowNanos = context.loop.nanoTime();
+        failures = nowNanos - lastFailureNanos > peers.timing().memoryNanos() ? 1 : failures + 1;
+        lastFailureNanos = nowNanos;
+    }
+
+    private void enter(Reason why, String evidence) {
+        if (!peers.isQuarantineEnabled()) {
+            return;
+        }
+        reason = why;
+        healthySinceNanos = context.loop.nanoTime();
+        dispensableAtNanos = healthySinceNanos;
+        context.network.confineTo(context.members);
+        faults.add(
+                context.nodeId,
+                Kind.QUARANTINED,
+                "is quarantined: " + evidence + ". It rejoins when its links have been healthy for "
+                        + FaultLog.seconds(holdDownNanos()));
+    }
+
+    private long holdDownNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(peers.settings().quarantineMillis())
+                << Math.min(failures - 2, MAX_DOUBLINGS);
+    }
+
+    int remainingSeconds() {
+        long nanos = isActive() ? holdDownNanos() - (context.loop.nanoTime() - healthySinceNanos) : 0;
+        return (int) Math.max(0, Math.ceil(nanos / 1e9));
+    }
+
+    /**
+     * Ends an active quarantine when the links have been healthy for long enough (Q-3) or the cluster needs this node
+     * (Q-4).
+     *
+     * @param wasPaused whether this node was not scheduled for a long time since the previous call
+     */
+    void update(boolean wasPaused) {
+        long nowNanos = context.loop.nanoTime();
+        if (wasPaused || !peers.isMajorityWithSelf(peers.select(peers::isHealthy))) {
+            healthySinceNanos = nowNanos;
+        }
+        NodeSet outside = peers.select(id -> !context.members.contains(id) && peers.isReachable(id));
+        if (!mayBeNeededBy(outside)) {
+            dispensableAtNanos = nowNanos;
+        }
+        // Links come up one after the other, and those to daemons take longest.
+        long graceNanos = outside.allMatch(peers::isLegacy)
+                ? peers.timing().tokenNanos()
+                : peers.timing().graceNanos();
+        if (!peers.isQuarantineEnabled()) {
+            release("quarantine was disabled");
+        } else if (nowNanos - healthySinceNanos >= holdDownNanos()) {
+            release("its links have been healthy for " + FaultLog.seconds(holdDownNanos()));
+        } else if (nowNanos - dispensableAtNanos >= graceNanos) {
+            release("no quorate ring is reachable without it");
+        }
+    }
+
+    private boolean mayBeNeededBy(NodeSet outside) {
+        if (outside.isEmpty() || !outside.allMatch(id -> !peers.note(id).hasMajority())) {
+            return false;
+        }
+        NodeSet available = peers.select(outside, id -> !peers.note(id).isQuarantined());
+        if (!available.allMatch(peers::isLegacy)) {
+            return true; // a Carousel node reports that it has no quorum
+        }
+        // Daemons publish nothing, so their votes have to be counted. Their joins reveal more (isNeededFor).
+        NodeSet all = peers.select(id -> outside.contains(id) || context.members.contains(id));
+        return !peers.isMajority(available) && peers.isMajorityWithSelf(all);
+    }
+
+    /** Returns whether the ring that a join proposes is a majority only with quarantined nodes such as this one. */
+    boolean isNeededFor(NodeSet proposed) {
+        return peers.isMajorityWithSelf(proposed)
+                && !peers.isMajority(
+                        peers.select(proposed, id -> !peers.note(id).isQuarantined()));
+    }
+
+    /** Ends the quarantine. Does nothing if there is none. */
+    void release(String why) {
+        if (isActive()) {
+            reason = null;
+            lastFailureNanos = context.loop.nanoTime();
+            context.network.confineTo(null);
+            faults.add(context.nodeId, Kind.RELEASED, "left quarantine: " + why);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package carousel.totem.internal.failover;
+
+import carousel.totem.internal.RingContext;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Keeps an evicted node from disturbing the majority until its path works in both directions (E-5). Otherwise each
+ * datagram from a node that receives nothing would stall the ring for another eviction time.
+ */
+final class Readmission {
+    private final RingContext context;
+    private final Peers peers;
+    private final Set<Integer> evicted = new HashSet<>();
+    private final Map<Integer, Long> slowSinceNanos = new HashMap<>();
+
+    Readmission(RingContext context, Peers peers) {
+        this.context = context;
+        this.peers = peers;
+    }
+
+    void evicted(int nodeId) {
+        evicted.add(nodeId);
+    }
+
+    /** Forgets the nodes that are members again. */
+    void installed() {
+        evicted.removeIf(context.members::contains);
+        slowSinceNanos.keySet().retainAll(evicted);
+    }
+
+    /** Returns whether a node may become a candidate. A slow node first gets time to quarantine itself. */
+    boolean admits(int nodeId) {
+        if (!evicted.contains(nodeId) || peers.isLegacy(nodeId) || peers.isHealthy(nodeId)) {
+            return true;
+        }
+        if (!peers.isReachable(nodeId)) {
+            slowSinceNanos.remove(nodeId);
+            return false;
+        }
+        long nowNanos = context.loop.nanoTime();
+        return nowNanos - slowSinceNanos.computeIfAbsent(nodeId, id -> nowNanos)
+                >= 3 * peers.timing().evictionNanos();
+    }
+}

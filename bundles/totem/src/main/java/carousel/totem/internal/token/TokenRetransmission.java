@@ -1,0 +1,135 @@
+package carousel.totem.internal.token;
+
+import carousel.api.loop.LoopTimer;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.failover.Failover;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Retransmits the last token until the next one arrives. Corosync does this at a fixed interval of about a quarter of
+ * the token timeout. With adaptive failure detection, the first retransmission follows the measured rotation time (T-17).
+ *
+ * <p>The estimate is the shortest recent rotation, because a mean would include the delays caused by loss and so grow
+ * just when retransmissions are needed. A needless retransmission costs only one small datagram.
+ */
+final class TokenRetransmission {
+    /** Allows for ordinary scheduling delays. */
+    private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private static final long INITIAL_ROTATION_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int SAMPLES_PER_ESTIMATE = 16;
+
+    private final RingContext context;
+    private final Failover failover;
+    private final Runnable retransmitted;
+    private final LoopTimer timer;
+
+    private long rotationNanos = INITIAL_ROTATION_NANOS;
+    private long shortestSampleNanos = Long.MAX_VALUE;
+    private int samples;
+
+    /** Whether the representative is believed to hold the token, so that it is not expected back soon. */
+    private boolean isIdle;
+
+    /** Whether the token was forwarded on an active ring, so that its return measures a rotation. */
+    private boolean isMeasuring;
+
+    private boolean isAdaptive;
+    private long expectedSinceNanos;
+    private long delayNanos;
+
+    /** @param retransmitted runs after each adaptive retransmission on an active ring */
+    TokenRetransmission(RingContext context, Failover failover, Runnable retransmitted) {
+        this.context = context;
+        this.failover = failover;
+        this.retransmitted = retransmitted;
+        timer = context.newTimer(this::retransmit);
+    }
+
+    /** Starts the timer after a regular token was forwarded or is being held. */
+    void tokenSent(long nowNanos, boolean isHeld) {
+        start(nowNanos, failover.isEnabled(), isHeld);
+        isMeasuring = !isHeld;
+    }
+
+    /**
+     * Starts the timer after a commit token was forwarded. A Corosync representative takes a duplicate for the end of the
+     * second round (K-8), so it gets none earlier than usual.
+     */
+    void commitTokenSent(long nowNanos) {
+        start(nowNanos, failover.isEnabled() && !isNextLegacyRepresentative(), false);
+        isMeasuring = false;
+    }
+
+    boolean isNextLegacyRepresentative() {
+        int representative = context.ringId.representative();
+        return context.newMembers.next(context.nodeId) == representative && failover.isLegacy(representative);
+    }
+
+    private void start(long nowNanos, boolean adaptive, boolean idle) {
+        isAdaptive = adaptive;
+        isIdle = idle;
+        expectedSinceNanos = nowNanos;
+        delayNanos = configuredNanos();
+        if (adaptive && !idle) {
+            delayNanos = Math.min(delayNanos, timeoutNanos());
+        } else if (adaptive && failover.isFast()) {
+            delayNanos = Math.min(delayNanos, failover.timing().idleNanos());
+        }
+        timer.start(delayNanos);
+    }
+
+    /** Records the rotation time when a new token arrives. */
+    void tokenReceived(long nowNanos) {
+        if (!isMeasuring) {
+            return;
+        }
+        long sampleNanos = Math.max(0, nowNanos - expectedSinceNanos);
+        shortestSampleNanos = Math.min(shortestSampleNanos, sampleNanos);
+        rotationNanos = Math.min(rotationNanos, sampleNanos);
+        if (++samples == SAMPLES_PER_ESTIMATE) {
+            rotationNanos = shortestSampleNanos;
+            shortestSampleNanos = Long.MAX_VALUE;
+            samples = 0;
+        }
+    }
+
+    /** Expects the token soon, because a member has requested it from the representative. */
+    void tokenRequested() {
+        if (isAdaptive && isIdle && timer.isRunning()) {
+            start(context.loop.nanoTime(), true, false);
+        }
+    }
+
+    void cancel() {
+        timer.cancel();
+        isMeasuring = false;
+    }
+
+    private void retransmit() {
+        context.statistics.tokenRetransmits++;
+        context.lastToken.send();
+        if (!isAdaptive || !failover.isEnabled()) {
+            context.start(timer, context.settings.tokenRetransmitMillis());
+            return;
+        }
+        long lateNanos = Math.max(failover.timing().lateNanos(), timeoutNanos());
+        long remainingNanos = isIdle ? 0 : lateNanos - (context.loop.nanoTime() - expectedSinceNanos);
+        delayNanos = Math.min(delayNanos + delayNanos / 2, Math.min(lateNanos, configuredNanos()));
+        timer.start(remainingNanos > 0 ? Math.min(delayNanos, remainingNanos) : delayNanos);
+        if (remainingNanos <= 0) {
+            failover.tokenLate();
+        }
+        if (!isIdle) {
+            retransmitted.run();
+        }
+    }
+
+    private long timeoutNanos() {
+        return 2 * rotationNanos + MARGIN_NANOS;
+    }
+
+    private long configuredNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(context.settings.tokenRetransmitMillis());
+    }
+}
