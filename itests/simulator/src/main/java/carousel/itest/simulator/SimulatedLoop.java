@@ -6,6 +6,7 @@ import carousel.api.loop.LoopTimer;
 /** The loop of one incarnation of a node. It can be paused, like a process by SIGSTOP, and dies with the node. */
 final class SimulatedLoop implements EventLoop {
     private final VirtualTime time;
+    private final int nodeId;
     private long pausedUntilNanos;
     /** When what could not run is tried again, all of it in its order, though the pause may have become longer. */
     private long heldUntilNanos;
@@ -14,7 +15,12 @@ final class SimulatedLoop implements EventLoop {
     private boolean dead;
 
     SimulatedLoop(VirtualTime time) {
+        this(time, 0);
+    }
+
+    SimulatedLoop(VirtualTime time, int nodeId) {
         this.time = time;
+        this.nodeId = nodeId;
     }
 
     void pauseUntil(long nanos) {
@@ -80,7 +86,9 @@ final class SimulatedLoop implements EventLoop {
                 }
                 time.at(heldUntilNanos, this);
             } else {
+                time.activeNode = nodeId;
                 task.run();
+                time.activeNode = 0;
             }
         }
     }

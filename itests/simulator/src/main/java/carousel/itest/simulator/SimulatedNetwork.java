@@ -4,20 +4,29 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Carries datagrams between nodes, with seeded faults. Without faults it keeps the order between each two nodes. */
 public final class SimulatedNetwork {
-    /** Lower bound of the time on the way. */
+    /** The link number of a datagram that Totem sends directly. */
+    private static final int NO_LINK_LAYER = -1;
+
+    private static final byte[] ICMP = {};
+    private static final double MAX_TOLERATED_LOSS = 0.05;
+    private static final long MAX_TOLERATED_DELAY_NANOS = 30_000_000;
+
+    /** The faults of single paths. */
+    public final PathFaults paths = new PathFaults();
+
+    /** The lower bound of the network delay. */
     public long minDelayNanos = 200_000;
-    /** Upper bound of the time on the way, reordering not counted. */
+    /** The upper bound of the network delay, without reordering. */
     public long maxDelayNanos = 400_000;
-    /** How the time on the way is distributed. */
+    /** The distribution of the network delay. */
     public DelayShape delayShape = DelayShape.UNIFORM;
     /** Share of datagrams that get lost. */
     public double loss;
@@ -27,7 +36,7 @@ public final class SimulatedNetwork {
     public int copies = 1;
     /** Share of datagrams that are late and may be overtaken. */
     public double reordering;
-    /** Most that a late datagram is late. */
+    /** The maximum extra delay of a late datagram. */
     public long reorderNanos = 5_000_000;
     /** Share of datagrams that arrive with bytes changed. */
     public double corruption;
@@ -39,9 +48,7 @@ public final class SimulatedNetwork {
     private final Corruption damage;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Map<Integer, SimulatedNode> nodesById = new HashMap<>();
-    private final Map<Integer, Integer> sides = new HashMap<>();
-    private final Set<Long> cut = new HashSet<>();
-    private final Map<Long, Double> lossyPaths = new HashMap<>();
+    private final PacketTrace packetTrace = new PacketTrace();
     private final List<DatagramFilter> filters = new ArrayList<>();
     private long[][] lastArrivals = new long[0][0];
     private @Nullable Trace trace;
@@ -68,7 +75,7 @@ public final class SimulatedNetwork {
         trace = observer;
     }
 
-    /** Copies of datagrams that were on their way between two nodes. */
+    /** Returns the number of datagrams sent between two nodes; a broadcast counts once per receiver. */
     public long carried() {
         return carried;
     }
@@ -78,7 +85,7 @@ public final class SimulatedNetwork {
         return lost;
     }
 
-    /** Copies that were made on the way. */
+    /** Returns the number of duplicates that the network made. */
     public long duplicated() {
         return duplicated;
     }
@@ -93,38 +100,32 @@ public final class SimulatedNetwork {
         return damaged;
     }
 
-    /** Splits the nodes: those named here hear only each other. */
+    /** Puts nodes on one side of a partition, where they reach only each other. */
     public void partition(int side, int... nodeIds) {
         for (int nodeId : nodeIds) {
-            sides.put(nodeId, side);
+            paths.partition(side, nodeId);
         }
     }
 
     /** Cuts one direction. */
     public void cut(int from, int to) {
-        cut.add(path(from, to));
+        paths.cut(from, to);
     }
 
-    /** Loses a share of what goes one way; 0 stands for every node. */
+    /** Drops a share of the datagrams in one direction; 0 stands for every node. */
     public void lossOnPath(int from, int to, double rate) {
-        if (rate > 0) {
-            lossyPaths.put(path(from, to), rate);
-        } else {
-            lossyPaths.remove(path(from, to));
-        }
+        paths.setLoss(from, to, rate);
     }
 
-    /** Everybody hears everybody again; filters and rates of faults stay. */
+    /** Removes partitions and cuts. Filters and the rates of other faults stay. */
     public void heal() {
-        sides.clear();
-        cut.clear();
+        paths.heal();
     }
 
     /** No more faults of any kind. */
     public void clearFaults() {
-        heal();
+        paths.clear();
         filters.clear();
-        lossyPaths.clear();
         loss = 0;
         duplication = 0;
         reordering = 0;
@@ -145,7 +146,7 @@ public final class SimulatedNetwork {
         for (int i = 0; i < nodes.size(); i++) {
             SimulatedNode to = nodes.get(i);
             if (to != from) {
-                carry(from, to, bytes);
+                carry(from, to, NO_LINK_LAYER, bytes);
             } else if (loopback) {
                 to.deliverAt(time.nowNanos(), bytes);
             }
@@ -157,63 +158,75 @@ public final class SimulatedNetwork {
         if (to == from) {
             to.deliverAt(time.nowNanos(), bytes);
         } else if (to != null) {
-            carry(from, to, bytes);
+            carry(from, to, NO_LINK_LAYER, bytes);
         }
     }
 
-    private void carry(SimulatedNode from, SimulatedNode to, byte[] bytes) {
+    /** Sends a packet of knet. The host of a stopped node answers that the port is closed. */
+    void sendPacket(SimulatedNode from, int nodeId, int link, byte[] packet) {
+        SimulatedNode to = Objects.requireNonNull(nodesById.get(nodeId));
+        if (carry(from, to, link, packet) && to.reportsClosedPorts() && !isLost(nodeId, from.id(), link, ICMP)) {
+            long delayNanos = 2 * maxDelayNanos + 2 * paths.extraDelayNanos(nodeId, from.id(), random);
+            from.refusedAt(time.nowNanos() + delayNanos, nodeId, link);
+        }
+    }
+
+    /** Returns whether the bytes reach the other host. */
+    private boolean carry(SimulatedNode from, SimulatedNode to, int link, byte[] bytes) {
         carried++;
-        if (isLost(from.id(), to.id(), bytes)) {
+        if (isLost(from.id(), to.id(), link, bytes)) {
             lost++;
-            traceCopy(from, to, bytes, time.nowNanos(), Trace.Fate.LOST);
-            return;
+            traceCopy(from, to, link, bytes, time.nowNanos(), Trace.Fate.LOST);
+            return false;
         }
         int times = duplication > 0 && random.nextDouble() < duplication ? 1 + copies : 1;
         duplicated += times - 1;
         for (int i = 0; i < times; i++) {
-            send(from, to, bytes, i == 0 ? Trace.Fate.ARRIVES : Trace.Fate.DUPLICATED);
+            send(from, to, link, bytes, i == 0 ? Trace.Fate.ARRIVES : Trace.Fate.DUPLICATED);
         }
+        return true;
     }
 
-    private void send(SimulatedNode from, SimulatedNode to, byte[] bytes, Trace.Fate usual) {
+    private void send(SimulatedNode from, SimulatedNode to, int link, byte[] bytes, Trace.Fate usual) {
         Trace.Fate fate = usual;
         long arrival = time.nowNanos() + delayShape.nanos(random, minDelayNanos, maxDelayNanos);
-        if (reordering > 0 && random.nextDouble() < reordering) {
-            arrival += (long) (random.nextDouble() * reorderNanos);
+        long extraNanos = paths.extraDelayNanos(from.id(), to.id(), random);
+        if (extraNanos > 0 || (reordering > 0 && random.nextDouble() < reordering)) {
+            arrival += extraNanos > 0 ? extraNanos : (long) (random.nextDouble() * reorderNanos);
             late++;
             fate = Trace.Fate.LATE;
         } else {
             arrival = Math.max(arrival, lastArrivals[from.index][to.index]);
             lastArrivals[from.index][to.index] = arrival;
         }
-        byte[] arriving = bytes;
-        if (corruption > 0 && random.nextDouble() < corruption) {
-            arriving = corruptsAnywhere ? damage.anywhere(bytes) : damage.detectable(bytes);
+        boolean isDamaged = corruption > 0 && random.nextDouble() < corruption;
+        if (isDamaged) {
             damaged++;
             fate = Trace.Fate.DAMAGED;
         }
-        to.deliverAt(arrival, arriving);
-        traceCopy(from, to, bytes, arrival, fate);
+        if (link == NO_LINK_LAYER) {
+            to.deliverAt(
+                    arrival, !isDamaged ? bytes : corruptsAnywhere ? damage.anywhere(bytes) : damage.detectable(bytes));
+        } else if (!isDamaged) { // the UDP checksum drops a damaged packet
+            to.deliverPacketAt(arrival, from.id(), link, bytes);
+        }
+        traceCopy(from, to, link, bytes, arrival, fate);
     }
 
-    private void traceCopy(SimulatedNode from, SimulatedNode to, byte[] bytes, long arrival, Trace.Fate fate) {
+    private void traceCopy(
+            SimulatedNode from, SimulatedNode to, int link, byte[] bytes, long arrival, Trace.Fate fate) {
         Trace observer = trace;
-        if (observer != null) {
+        if (observer != null && link == NO_LINK_LAYER) {
             observer.carried(from.id(), to.id(), bytes, arrival, fate);
+        } else if (observer != null) {
+            packetTrace.carried(observer, from.id(), to.id(), link, bytes, time.nowNanos(), arrival, fate);
         }
     }
 
-    private boolean isLost(int from, int to, byte[] bytes) {
-        if (!sides.isEmpty() && !sides.getOrDefault(from, 0).equals(sides.getOrDefault(to, 0))) {
-            return true;
-        }
-        if (!cut.isEmpty() && cut.contains(path(from, to))) {
-            return true;
-        }
-        if (loss > 0 && random.nextDouble() < loss) {
-            return true;
-        }
-        if (!lossyPaths.isEmpty() && random.nextDouble() < lossRate(from, to)) {
+    private boolean isLost(int from, int to, int link, byte[] bytes) {
+        if (paths.blocks(from, to, link, bytes.length)
+                || (loss > 0 && random.nextDouble() < loss)
+                || paths.dropsAtRandom(from, to, random)) {
             return true;
         }
         for (int i = 0; i < filters.size(); i++) {
@@ -224,17 +237,13 @@ public final class SimulatedNetwork {
         return false;
     }
 
-    private double lossRate(int from, int to) {
-        double highest = lossyPaths.getOrDefault(path(from, to), 0.0);
-        highest = Math.max(highest, lossyPaths.getOrDefault(path(from, 0), 0.0));
-        return Math.max(highest, lossyPaths.getOrDefault(path(0, to), 0.0));
+    /** Returns whether the loss or delay on all paths is more than a cluster has to tolerate without an eviction. */
+    public boolean isImpairedEverywhere() {
+        return loss + corruption > MAX_TOLERATED_LOSS
+                || maxDelayNanos + (reordering > 0 ? reorderNanos : 0) > MAX_TOLERATED_DELAY_NANOS;
     }
 
     static ByteBuffer littleEndian(byte[] bytes) {
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private static long path(int from, int to) {
-        return (long) from << 32 | Integer.toUnsignedLong(to);
     }
 }

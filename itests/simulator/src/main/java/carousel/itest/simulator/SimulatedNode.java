@@ -1,5 +1,9 @@
 package carousel.itest.simulator;
 
+import carousel.totem.internal.wire.Header;
+import carousel.totem.internal.wire.MessageType;
+import carousel.api.knet.Connectivity;
+import carousel.api.knet.Knet;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
@@ -31,6 +35,12 @@ public final class SimulatedNode implements TotemListener {
     /** Bytes of a message's head; the rest is filled with a pattern. */
     public static final int MIN_MESSAGE_BYTES = 16;
 
+    /** The engine gives the links this long to come up before it starts the ring. */
+    private static final long START_DELAY_NANOS = 100_000_000;
+
+    /** Spreads the nodes' clocks over positive and negative values, because the clocks of hosts are unrelated. */
+    private static final long CLOCK_SPREAD_NANOS = 1L << 55;
+
     private static final int SERVICES = 2;
     private static final int BARRIER_BYTES = 24;
     private static final int PATTERN_PERIOD = 256;
@@ -50,6 +60,8 @@ public final class SimulatedNode implements TotemListener {
     private boolean storeLost;
     private int undelivered;
     private @Nullable Totem totem;
+    private @Nullable NodeLinks links;
+    private boolean poweredOff;
     private SimulatedLoop loop;
     private NodeLog log;
     private RingId ring = RingId.NONE;
@@ -90,7 +102,7 @@ public final class SimulatedNode implements TotemListener {
 
     /** Throws an IllegalArgumentException when the member would not take its settings. */
     void checkSettings() {
-        factory.open(settings, loop, new Port(), new Disk(), this).close();
+        factory.open(settings, loop, new Port(null), new Disk(), this).close();
     }
 
     /** Starts the node, or starts it again. */
@@ -103,7 +115,8 @@ public final class SimulatedNode implements TotemListener {
         synchronised = false;
         ring = RingId.NONE;
         members = List.of();
-        loop = new SimulatedLoop(time);
+        poweredOff = false;
+        loop = new SimulatedLoop(time, id);
         log = checker.started(id, storeLost, settings.maxMessages(), settings.windowSize());
         storeLost = false;
         QuorumCheck votes = simulation.votes();
@@ -115,9 +128,24 @@ public final class SimulatedNode implements TotemListener {
         if (satellites != null) {
             hostedServices.add(satellites.started(this, loop, log));
         }
-        Totem made = factory.open(settings, loop, new Port(), new Disk(), this);
+        LinkLayer layer = simulation.linkLayer();
+        if (layer != null) {
+            startWithLinks(layer);
+            return;
+        }
+        Totem made = factory.open(settings, loop, new Port(null), new Disk(), this);
         totem = made;
         loop.execute(made::start);
+    }
+
+    private void startWithLinks(LinkLayer layer) {
+        loop.stepClock(id % 2 == 0 ? CLOCK_SPREAD_NANOS / id : -CLOCK_SPREAD_NANOS / id);
+        NodeLinks opened = new NodeLinks(simulation, this, loop, layer);
+        Totem made = factory.open(settings, loop, new Port(opened.knet), new Disk(), this);
+        links = opened;
+        totem = made;
+        loop.execute(() -> opened.open(made, settings.tokenMillis()));
+        loop.at(time.nowNanos() + START_DELAY_NANOS, made::start);
     }
 
     /** Kills the node; its store stays. */
@@ -125,6 +153,7 @@ public final class SimulatedNode implements TotemListener {
         if (totem != null) {
             loop.kill();
             totem = null;
+            links = null;
             voting = null;
             hostedServices.forEach(HostedServices::ended);
             hostedServices.clear();
@@ -133,10 +162,31 @@ public final class SimulatedNode implements TotemListener {
         }
     }
 
-    /** Says goodbye and ends. */
+    /** Kills the node together with its host, which then does not report closed ports. */
+    public void powerOff() {
+        crash();
+        poweredOff = true;
+    }
+
+    /** Stops the node cleanly. */
     public void leave() {
-        if (totem != null) {
-            totem.leave(this::crash);
+        Totem member = totem;
+        NodeLinks open = links;
+        if (member != null && open != null) {
+            loop.execute(() -> member.leave(() -> {
+                open.knet.close();
+                crash();
+            }));
+        } else if (member != null) {
+            member.leave(this::crash);
+        }
+    }
+
+    /** Enables or disables one link to all other nodes. */
+    public void setLinkEnabled(int link, boolean enabled) {
+        NodeLinks open = links;
+        if (open != null) {
+            loop.execute(() -> open.setLinkEnabled(link, enabled));
         }
     }
 
@@ -257,7 +307,29 @@ public final class SimulatedNode implements TotemListener {
     /** Sends a message of this length as soon as it is possible. */
     public void send(int bytes) {
         backlog.add(Math.max(bytes, MIN_MESSAGE_BYTES));
-        drain();
+        if (links != null && loop.isPaused()) {
+            loop.execute(this::drain); // a packet from a paused node would make it look alive
+        } else {
+            drain();
+        }
+    }
+
+    void deliverPacketAt(long nanos, int from, int link, byte[] packet) {
+        NodeLinks open = links;
+        if (open != null) {
+            loop.at(nanos, () -> open.transport.arrived(from, link, packet));
+        }
+    }
+
+    void refusedAt(long nanos, int by, int link) {
+        NodeLinks open = links;
+        if (open != null) {
+            loop.at(nanos, () -> open.transport.refused(by, link));
+        }
+    }
+
+    boolean reportsClosedPorts() {
+        return totem == null && !poweredOff;
     }
 
     void deliverAt(long nanos, byte[] datagram) {
@@ -421,20 +493,42 @@ public final class SimulatedNode implements TotemListener {
         throw checker.failed(log, cause);
     }
 
-    /** The member's way to the network. */
+    /** Passes the member's datagrams to the checker, and then to knet or directly to the network. */
     private final class Port implements TotemNetwork {
+        private final @Nullable Knet knet;
+
+        Port(@Nullable Knet knet) {
+            this.knet = knet;
+        }
+
+        @Override
+        public Connectivity connectivity() {
+            return knet == null ? Connectivity.NONE : knet.connectivity();
+        }
+
         @Override
         public void broadcast(ByteBuffer datagram, boolean loopback) {
             byte[] bytes = copy(datagram);
             simulation.sent(SimulatedNode.this, bytes);
-            simulation.network.broadcast(SimulatedNode.this, bytes, loopback);
+            if (knet == null) {
+                simulation.network.broadcast(SimulatedNode.this, bytes, loopback);
+            } else {
+                knet.broadcast(datagram, loopback);
+            }
         }
 
         @Override
         public void unicast(int nodeId, ByteBuffer datagram) {
             byte[] bytes = copy(datagram);
-            simulation.sent(SimulatedNode.this, bytes);
-            simulation.network.unicast(SimulatedNode.this, nodeId, bytes);
+            // A quarantined node broadcasts by sending a copy to each member. The checker must count only one.
+            if (nodeId == id || Header.type(SimulatedNetwork.littleEndian(bytes), 0) != MessageType.MCAST) {
+                simulation.sent(SimulatedNode.this, bytes);
+            }
+            if (knet == null) {
+                simulation.network.unicast(SimulatedNode.this, nodeId, bytes);
+            } else {
+                knet.unicast(nodeId, datagram);
+            }
         }
 
         private static byte[] copy(ByteBuffer datagram) {

@@ -43,8 +43,10 @@ public final class Simulation {
     private final VirtualTime time = new VirtualTime();
     private final Map<Integer, SimulatedNode> nodes = new TreeMap<>(Integer::compareUnsigned);
     private final List<WireObserver> observers = new ArrayList<>();
+    private final List<RunObserver> runObservers = new ArrayList<>();
     private final TotemFactory factory;
     private final long seed;
+    private @Nullable LinkLayer linkLayer;
     private @Nullable Trace trace;
     private @Nullable QuorumCheck votes;
     private @Nullable SimulatedSatellites satellites;
@@ -55,6 +57,31 @@ public final class Simulation {
         this.factory = factory;
         random = new Random(seed);
         network = new SimulatedNetwork(time, new Random(seed ^ 0x5DEECE66DL));
+    }
+
+    /** Makes the nodes that start from now on run knet below the ring. */
+    public void useLinkLayer(LinkLayer layer) {
+        linkLayer = layer;
+    }
+
+    @Nullable
+    LinkLayer linkLayer() {
+        return linkLayer;
+    }
+
+    /** Adds an observer of rings, deliveries and faults. */
+    public void addRunObserver(RunObserver observer) {
+        runObservers.add(observer);
+    }
+
+    /** Notifies the observers that an action has been applied. */
+    public void faultsChanged() {
+        runObservers.forEach(RunObserver::faultsChanged);
+    }
+
+    /** Returns the id of the node whose event loop is running a task, or 0. */
+    public int activeNode() {
+        return time.activeNode;
     }
 
     /** From now on nodes that start count votes by a file (V-1). */
@@ -140,12 +167,18 @@ public final class Simulation {
         if (observer != null) {
             observer.changed(node, change);
         }
+        if (change.kind() == ConfigurationChange.Kind.REGULAR) {
+            runObservers.forEach(each -> each.installed(node(node), change));
+        }
     }
 
     void delivered(int node, int senderNodeId) {
         Trace observer = trace;
         if (observer != null) {
             observer.delivered(node, senderNodeId);
+        }
+        for (int i = 0; i < runObservers.size(); i++) {
+            runObservers.get(i).delivered(node(node), senderNodeId);
         }
     }
 

@@ -26,6 +26,9 @@ public interface Trace {
      */
     void carried(int from, int to, byte[] datagram, long arrivalNanos, Fate fate);
 
+    /** Called for a packet of the link layer that does not contain a whole Totem datagram, such as a ping. */
+    default void linkPacket(int from, int to, int link, String description, Fate fate) {}
+
     /** Something happened at a node, or to all for node 0. */
     void noted(int node, String what);
 

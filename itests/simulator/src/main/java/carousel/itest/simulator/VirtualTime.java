@@ -22,6 +22,9 @@ final class VirtualTime {
     private long run;
     private int inThisMoment;
 
+    /** The node whose event loop is running a task, or 0. */
+    int activeNode;
+
     long nowNanos() {
         return nowNanos;
     }

@@ -36,9 +36,24 @@ final class EventLog implements Trace {
             sentNanos = simulation.nowNanos();
         }
         receivers.append(receivers.length() == 0 ? "" : ",").append(Integer.toUnsignedString(to));
-        if (fate != Fate.ARRIVES) {
-            receivers.append('(').append(fate.name().toLowerCase(Locale.ROOT)).append(')');
-        }
+        receivers.append(describe(fate));
+    }
+
+    @Override
+    public void linkPacket(int from, int to, int link, String description, Fate fate) {
+        flush();
+        line(simulation.nowNanos(), from + " > " + to + describe(fate) + "  knet link " + link + ": " + description);
+    }
+
+    /** Writes a line that the product has logged. */
+    void logged(String text) {
+        flush();
+        int node = simulation.activeNode();
+        line(simulation.nowNanos(), "# " + (node == 0 ? "" : "node " + Integer.toUnsignedString(node) + " ") + text);
+    }
+
+    private static String describe(Fate fate) {
+        return fate == Fate.ARRIVES ? "" : "(" + fate.name().toLowerCase(Locale.ROOT) + ")";
     }
 
     @Override

@@ -71,6 +71,7 @@ final class Report {
                 .map(entry -> entry.getValue() + " " + entry.getKey())
                 .collect(Collectors.joining(", "));
         line(text, "faults", "%s", faults.isEmpty() ? "none" : faults);
+        outcome.experiment().measurement().ifPresent(result -> line(text, "probe", "%s", result));
         return text.toString();
     }
 

@@ -1,11 +1,14 @@
 package carousel.itest.simulator.command;
 
+import carousel.itest.simulator.ProductLog;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;
 import carousel.itest.simulator.plan.Experiment;
+import carousel.itest.simulator.plan.FaultShape;
 import carousel.itest.simulator.plan.Plan;
 import carousel.itest.simulator.plan.PlanFormatException;
 import carousel.itest.simulator.plan.PlanReader;
+import carousel.itest.simulator.plan.ShapeWriter;
 import carousel.totem.internal.TotemComponent;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,7 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -41,21 +48,32 @@ import picocli.CommandLine.Spec;
             "  traffic 20/s 50..200             the rate and message sizes of each node; or: traffic none",
             "  delay exponential 0.2..3 ms      or uniform, normal",
             "  faults mixed                     adds random faults",
+            "  links 2                          runs knet below the ring, with that many links",
+            "  daemons 1 2                      these nodes behave like Corosync daemons; needs links",
+            "  probe 2 64                       measures stalls and latency with messages of 64 bytes from node 2",
             "  at 5 crash 3                     runs an action at that second; at 5..8 picks a random time",
             "  every 2..5 between 10..40 ACTION repeats an action",
             "Actions: start NODE|all [without-disk], crash, restart, leave NODE|random, pause NODE 500 ms,",
             "clock NODE +1000 ms, send NODE BYTES, partition 1 2 | 3, cut 1 > 3, heal, loss 5%% [from 1] [to 2],",
-            "duplicate 10%% x2, reorder 30%% 50 ms, delay ..., corrupt 1%% [anywhere], mend, tell WORDS.",
+            "duplicate 10%% x2, reorder 30%% 50 ms, delay ..., corrupt 1%% [anywhere], mend, tell WORDS,",
+            "poweroff NODE, separate 1 2 | 4 5, slow NODE 1500..3000 ms, blackhole BYTES [from 1] [to 2],",
+            "unplug|disable|enable NODE link 0, when NODE gather|commit|recovery|operational ACTION.",
             "See docs/simulator.md for details."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         usageHelpAutoWidth = true,
         exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {"0:every property held", "1:a property was violated", "2:usage error"})
+        exitCodeList = {
+            "0:every property held",
+            "1:a property was violated, or a row of --fault-table missed its requirement",
+            "2:usage error"
+        })
 public final class SimulateCommand implements Callable<Integer> {
     private static final int VIOLATED = 1;
     private static final int USAGE_ERROR = 2;
+    private static final int STANDARD_NODES = 5;
+    private static final long MINUTE_MILLIS = 60_000;
     private static final int MAX_LANES = 8;
     private static final int MAX_SATELLITES = 100;
     private static final double MAX_MINUTES = 100_000;
@@ -83,6 +101,37 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(names = "--no-faults", description = "run a healthy ring with light traffic instead of a scenario")
     private boolean noFaults;
+
+    @Option(
+            names = "--links",
+            description = "run knet below the ring, with random partial failures; default: 3 minutes")
+    private boolean links;
+
+    @Option(
+            names = "--fault",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "run the standard scenario of a fault, with knet and 5 nodes by default: ${COMPLETION-CANDIDATES}")
+    private List<FaultShape> faults = List.of();
+
+    @Option(
+            names = "--fault-table",
+            description = "measure all standard faults, or those of --fault, and check their time limits")
+    private boolean faultTable;
+
+    @Option(names = "--no-baseline", description = "omit the column for Corosync's timing from --fault-table")
+    private boolean noBaseline;
+
+    @Option(
+            names = "--daemons",
+            paramLabel = "ID",
+            split = ",",
+            description = "nodes that behave like Corosync daemons, with --links, --fault or --fault-table")
+    private List<Integer> daemons = List.of();
+
+    @Option(names = "--print-scenario", description = "print the scenario of --links or --fault instead of running it")
+    private boolean printScenario;
 
     @Option(names = "--seeds", paramLabel = "N", description = "run this many seeds, on all cores")
     private @Nullable Integer seeds;
@@ -128,7 +177,15 @@ public final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         check();
+        if (faultTable) {
+            return runFaultTable();
+        }
         plan(1); // reports errors in the scenario before anything runs
+        if (printScenario) {
+            generatedScenario(seed == null ? 1 : seed)
+                    .forEach(spec.commandLine().getOut()::println);
+            return 0;
+        }
         return seeds == null ? runOne(seed == null ? 1 : seed) : runSwarm(first == null ? 1 : first, seeds);
     }
 
@@ -149,6 +206,7 @@ public final class SimulateCommand implements Callable<Integer> {
         require(seedCount == null || (log == null && svg == null), "--log and --svg cannot be combined with --seeds");
         require(seedCount == null || story == null, "--story cannot be combined with --seeds");
         require(scenario == null || !noFaults, "--no-faults cannot be combined with --scenario");
+        checkLinkOptions();
         if (scenario != null) {
             try {
                 scenarioLines = Files.readAllLines(scenario);
@@ -156,6 +214,75 @@ public final class SimulateCommand implements Callable<Integer> {
                 throw usageError("the scenario " + scenario + " cannot be read");
             }
         }
+    }
+
+    private void checkLinkOptions() {
+        boolean isStandard = faultTable || !faults.isEmpty();
+        boolean isGenerated = isStandard || links;
+        require(
+                !isGenerated || (scenario == null && !noFaults && !(isStandard && links)),
+                "use only one of --scenario, --no-faults, --links and --fault or --fault-table");
+        require(isGenerated || daemons.isEmpty(), "--daemons requires --links, --fault or --fault-table");
+        require(!links || daemons.isEmpty() || nodes != null, "--daemons with --links requires --nodes");
+        require(
+                !printScenario || (isGenerated && !faultTable && seeds == null),
+                "--print-scenario requires a single run of --links or --fault");
+        require(faultTable || faults.size() <= 1, "more than one --fault requires --fault-table");
+        require(faultTable || !noBaseline, "--no-baseline requires --fault-table");
+        require(
+                !faultTable || (log == null && svg == null && story == null && satellites == 0),
+                "--fault-table cannot be combined with --log, --svg, --story or --satellites");
+        require(!isGenerated || standardNodeCount() >= 3, "--links and --fault need at least 3 nodes");
+        for (FaultShape fault : faults) {
+            require(fault.fits(standardNodeCount()), "the fault " + fault + " needs at least 5 nodes");
+        }
+    }
+
+    private int standardNodeCount() {
+        return nodes == null ? STANDARD_NODES : nodes;
+    }
+
+    private long durationMillis(long defaultMillis) {
+        return minutes == null ? defaultMillis : Math.max(1, (long) (minutes * MINUTE_MILLIS));
+    }
+
+    private List<String> generatedScenario(long forSeed) {
+        return links
+                ? ShapeWriter.random(forSeed, nodes == null ? 0 : nodes, daemons, durationMillis(3 * MINUTE_MILLIS))
+                : standardScenario(faults.get(0), forSeed, daemons);
+    }
+
+    private List<String> standardScenario(FaultShape fault, long forSeed, List<Integer> daemonNodes) {
+        return ShapeWriter.standard(fault, forSeed, standardNodeCount(), daemonNodes, durationMillis(MINUTE_MILLIS));
+    }
+
+    private Plan generatedPlan(List<String> lines) {
+        try {
+            return PlanReader.read(lines, 0, 0);
+        } catch (PlanFormatException wrong) {
+            throw usageError(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    private int runFaultTable() {
+        List<FaultShape> shapes = faults.isEmpty()
+                ? Stream.of(FaultShape.values())
+                        .filter(shape -> shape.fits(standardNodeCount()))
+                        .toList()
+                : faults;
+        generatedPlan(standardScenario(shapes.get(0), 1, daemons)); // reports errors before anything is printed
+        long firstSeed = Objects.requireNonNullElse(seed, Objects.requireNonNullElse(first, 1L));
+        FaultTable table = new FaultTable(
+                (shape, each, daemonNodes) ->
+                        run(experiment(generatedPlan(standardScenario(shape, each, daemonNodes)), each), each),
+                LongStream.range(0, seeds == null ? 1 : seeds)
+                        .mapToObj(i -> firstSeed + i)
+                        .toList(),
+                standardNodeCount(),
+                daemons,
+                (outcome, shape, daemonNodes) ->
+                        printViolation(outcome, replay(outcome.seed(), List.of(shape), daemonNodes)));
+        return table.print(spec.commandLine().getOut(), shapes, !noBaseline) ? 0 : VIOLATED;
     }
 
     private void require(boolean holds, String message) {
@@ -170,22 +297,23 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private Plan plan(long forSeed) {
         int nodeCount = nodes == null ? 0 : nodes;
-        long durationMillis = minutes == null ? 0 : Math.max(1, (long) (minutes * 60_000));
+        if (links || !faults.isEmpty()) {
+            return generatedPlan(generatedScenario(forSeed));
+        }
         if (scenario != null) {
             try {
-                return PlanReader.read(scenarioLines, nodeCount, durationMillis);
+                return PlanReader.read(scenarioLines, nodeCount, durationMillis(0));
             } catch (PlanFormatException wrong) {
                 throw usageError(scenario + ", " + wrong.getMessage());
             }
         }
-        long duration = durationMillis > 0 ? durationMillis : 60_000;
+        long duration = durationMillis(MINUTE_MILLIS);
         return noFaults
                 ? Plan.quiet(nodeCount > 0 ? nodeCount : 3, duration)
                 : Plan.mixed(forSeed, nodeCount, duration);
     }
 
-    private Experiment experiment(long forSeed) {
-        Plan plan = plan(forSeed);
+    private Experiment experiment(Plan plan, long forSeed) {
         try {
             Experiment experiment = new Experiment(plan, forSeed, new TotemComponent(plan.start()));
             return satellites == 0 ? experiment : experiment.withSatellites(satellites);
@@ -206,7 +334,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private int runOne(long forSeed) {
-        Experiment experiment = experiment(forSeed);
+        Experiment experiment = experiment(plan(forSeed), forSeed);
         Simulation simulation = experiment.simulation();
         Traces traces = new Traces();
         ChartRecorder recorder = new ChartRecorder(simulation);
@@ -226,12 +354,15 @@ public final class SimulateCommand implements Callable<Integer> {
             EventLog eventLog = new EventLog(writer, simulation);
             if (log != null) {
                 traces.add(eventLog);
+                ProductLog.capture(eventLog::logged);
             }
             traces.attachTo(simulation);
             outcome = run(experiment, forSeed);
             eventLog.flush();
         } catch (IOException unwritable) {
             throw usageError("the log " + log + " cannot be written");
+        } finally {
+            ProductLog.capture(null);
         }
         PrintWriter out = spec.commandLine().getOut();
         out.println("seed " + forSeed + ", " + simulation.nodes().size() + " nodes: "
@@ -279,7 +410,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private int runSwarm(long firstSeed, int count) throws InterruptedException {
         long begin = System.nanoTime();
-        SwarmRun swarm = new SwarmRun(each -> run(experiment(each), each), firstSeed, count, System.err, interactive);
+        SwarmRun swarm = new SwarmRun(
+                each -> run(experiment(plan(each), each), each), firstSeed, count, System.err, interactive);
         List<Outcome> violations = swarm.run(Runtime.getRuntime().availableProcessors());
         double wallSeconds = (System.nanoTime() - begin) / 1e9;
         violations.forEach(this::printViolation);
@@ -299,6 +431,10 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private void printViolation(Outcome outcome) {
+        printViolation(outcome, replay(outcome.seed(), faults, daemons));
+    }
+
+    private void printViolation(Outcome outcome, String replay) {
         PrintWriter err = spec.commandLine().getErr();
         Throwable violation = outcome.violation();
         if (violation instanceof AssertionError) {
@@ -309,17 +445,24 @@ public final class SimulateCommand implements Callable<Integer> {
         } else if (violation != null) {
             violation.printStackTrace(err);
         }
-        err.println("replay: " + replay(outcome.seed()));
+        err.println("replay: " + replay);
         err.flush();
     }
 
     /** Returns the command that repeats a run. */
-    private String replay(long forSeed) {
+    private String replay(long forSeed, List<FaultShape> shapes, List<Integer> daemonNodes) {
         return "./carousel simulate --seed " + forSeed
                 + (nodes == null ? "" : " --nodes " + nodes)
                 + (satellites == 0 ? "" : " --satellites " + satellites)
                 + (minutes == null ? "" : " --minutes " + minutes)
                 + (scenario == null ? "" : " --scenario " + scenario)
-                + (noFaults ? " --no-faults" : "");
+                + (noFaults ? " --no-faults" : "") + (links ? " --links" : "") + listOption("--fault", shapes)
+                + listOption("--daemons", daemonNodes);
+    }
+
+    private static String listOption(String name, List<?> values) {
+        return values.isEmpty()
+                ? ""
+                : " " + name + " " + values.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 }

@@ -27,6 +27,11 @@ final class Traces implements Trace {
     }
 
     @Override
+    public void linkPacket(int from, int to, int link, String description, Fate fate) {
+        traces.forEach(trace -> trace.linkPacket(from, to, link, description, fate));
+    }
+
+    @Override
     public void noted(int node, String what) {
         traces.forEach(trace -> trace.noted(node, what));
     }

@@ -1,5 +1,8 @@
 package carousel.itest.simulator.plan;
 
+import static carousel.itest.simulator.plan.ActionText.name;
+import static carousel.itest.simulator.plan.ActionText.path;
+
 import carousel.itest.simulator.DelayShape;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;
@@ -8,7 +11,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Something that is done to the nodes or to the network. Its text is how it is written in a scenario file. */
-public sealed interface Action {
+public interface Action {
     /** Instead of a node: each of them, or one that runs, by chance. */
     int ANY = 0;
 
@@ -198,10 +201,7 @@ public sealed interface Action {
 
         @Override
         public String toString() {
-            return "partition "
-                    + sides.stream()
-                            .map(side -> side.stream().map(Action::name).collect(Collectors.joining(" ")))
-                            .collect(Collectors.joining(" | "));
+            return "partition " + sides.stream().map(ActionText::names).collect(Collectors.joining(" | "));
         }
     }
 
@@ -254,8 +254,7 @@ public sealed interface Action {
 
         @Override
         public String toString() {
-            return "loss " + percent(share) + (from == ANY ? "" : " from " + name(from))
-                    + (to == ANY ? "" : " to " + name(to));
+            return "loss " + percent(share) + path(from, to);
         }
     }
 
@@ -283,7 +282,7 @@ public sealed interface Action {
 
         @Override
         public String toString() {
-            return "reorder " + percent(share) + " " + millis(nanos) + " ms";
+            return "reorder " + percent(share) + " " + ActionText.millis(nanos) + " ms";
         }
     }
 
@@ -298,8 +297,8 @@ public sealed interface Action {
 
         @Override
         public String toString() {
-            return "delay " + shape.name().toLowerCase(Locale.ROOT) + " " + millis(minNanos) + ".." + millis(maxNanos)
-                    + " ms";
+            return "delay " + shape.name().toLowerCase(Locale.ROOT) + " " + ActionText.millis(minNanos) + ".."
+                    + ActionText.millis(maxNanos) + " ms";
         }
     }
 
@@ -355,19 +354,11 @@ public sealed interface Action {
         return from.get(simulation.random.nextInt(from.size()));
     }
 
-    private static String name(int node) {
-        return Integer.toUnsignedString(node);
-    }
-
     private static String nodeName(int node) {
         return node == ANY ? "random" : name(node);
     }
 
     private static String percent(double share) {
         return String.format(Locale.ROOT, "%.4g", share * 100).replaceAll("\\.?0+$", "") + "%";
-    }
-
-    private static String millis(long nanos) {
-        return String.format(Locale.ROOT, "%.3f", nanos / 1e6).replaceAll("\\.?0+$", "");
     }
 }

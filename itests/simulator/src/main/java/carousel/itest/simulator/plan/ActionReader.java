@@ -1,5 +1,7 @@
 package carousel.itest.simulator.plan;
 
+import carousel.api.knet.Knet;
+import carousel.api.totem.RingState;
 import carousel.itest.simulator.DelayShape;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,16 @@ final class ActionReader {
                 new Action.Send(
                         words.nodeOr("random"), (int) words.integer("the length of a message", 1, MAX_MESSAGE_BYTES));
             case "partition" -> new Action.Partition(sides(words));
+            case "poweroff" -> new PathActions.PowerOff(words.node());
+            case "separate" -> separate(words);
+            case "slow" -> slow(words);
+            case "blackhole" ->
+                new PathActions.BlackHole(
+                        (int) words.integer("the packet size", 1, MAX_MESSAGE_BYTES),
+                        end(words, "from"),
+                        end(words, "to"));
+            case "unplug", "disable", "enable" -> changeLink(verb, words);
+            case "when" -> new PathActions.When(words.node(), state(words), read(words));
             case "cut" -> cut(words);
             case "heal" -> new Action.Heal();
             case "mend" -> new Action.Mend();
@@ -74,9 +86,44 @@ final class ActionReader {
 
     private static Action loss(LineScanner words) throws PlanFormatException {
         double share = words.share();
-        int from = words.takeIf("from") ? words.node() : Action.ANY;
-        int to = words.takeIf("to") ? words.node() : Action.ANY;
-        return new Action.Loss(share, from, to);
+        return new Action.Loss(share, end(words, "from"), end(words, "to"));
+    }
+
+    /** Reads an optional end of a path. */
+    private static int end(LineScanner words, String keyword) throws PlanFormatException {
+        return words.takeIf(keyword) ? words.node() : Action.ANY;
+    }
+
+    private static Action separate(LineScanner words) throws PlanFormatException {
+        List<List<Integer>> sides = sides(words);
+        if (sides.size() != 2) {
+            throw new PlanFormatException("separate needs two groups of nodes, such as 1 2 | 4 5");
+        }
+        return new PathActions.Separate(sides.get(0), sides.get(1));
+    }
+
+    private static Action slow(LineScanner words) throws PlanFormatException {
+        int node = words.node();
+        long[] nanos = words.millisRangeInNanos("the delay");
+        return new PathActions.Slow(node, nanos[0], nanos[1]);
+    }
+
+    private static Action changeLink(String verb, LineScanner words) throws PlanFormatException {
+        int node = words.node();
+        words.expect("link");
+        return new PathActions.ChangeLink(
+                PathActions.ChangeLink.Change.valueOf(verb.toUpperCase(Locale.ROOT)), node, (int)
+                        words.integer("the link", 0, Knet.MAX_LINKS - 1));
+    }
+
+    private static RingState state(LineScanner words) throws PlanFormatException {
+        String name = words.word("a state");
+        for (RingState state : RingState.values()) {
+            if (state.name().toLowerCase(Locale.ROOT).equals(name)) {
+                return state;
+            }
+        }
+        throw new PlanFormatException("unknown state \"" + name + "\"; use operational, gather, commit or recovery");
     }
 
     private static int copies(LineScanner words) throws PlanFormatException {

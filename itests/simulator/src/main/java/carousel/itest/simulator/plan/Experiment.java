@@ -2,12 +2,18 @@ package carousel.itest.simulator.plan;
 
 import carousel.api.totem.TotemFactory;
 import carousel.api.totem.TotemSettings;
+import carousel.itest.simulator.LinkLayer;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.SimulatedSatellites;
 import carousel.itest.simulator.Simulation;
 import carousel.itest.simulator.VoteCounter;
 import carousel.itest.simulator.check.Violation;
+import carousel.itest.simulator.failover.FailoverChecker;
+import carousel.itest.simulator.failover.Probe;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -21,6 +27,10 @@ public final class Experiment {
     private static final int MAX_START_MILLIS = 500;
     private static final int SETTLE_MILLIS = 1200;
     private static final int STABLE_MILLIS = 3000;
+
+    /** Longer than any delay that the faults of a run with the link layer add to a packet. */
+    private static final int LINK_SETTLE_MILLIS = 13_000;
+
     private static final int REPAIR_EVERY = 12;
     private static final int RING_CHECK_MILLIS = 7;
     private static final int MAX_BACKLOG = 200;
@@ -36,8 +46,10 @@ public final class Experiment {
     private final Simulation simulation;
     private final Random random;
     private final Map<String, Integer> actions = new TreeMap<>();
+    private final List<PathActions.When> waiting = new ArrayList<>();
     private boolean traffic = true;
     private @Nullable SimulatedSatellites satellites;
+    private @Nullable Probe probe;
     private long faultyMillis;
     private long convergenceMillis;
 
@@ -56,6 +68,37 @@ public final class Experiment {
         if (plan.mixedFaults()) {
             simulation.countVotes(counters);
         }
+        LinkLayer layer = plan.linkLayer();
+        if (layer != null) {
+            simulation.useLinkLayer(layer);
+            FailoverChecker.attach(simulation, layer, plan.nodes().get(0));
+        }
+        Probe.Settings probeSettings = plan.probe();
+        if (probeSettings != null) {
+            probe = new Probe(simulation, probeSettings, firstFaultMillis(), plan.durationMillis());
+            simulation.addRunObserver(probe);
+        }
+        if (plan.steps().stream().anyMatch(step -> step.action() instanceof PathActions.When)) {
+            // A node sends a datagram in every state, but perhaps before it has finished the transition.
+            simulation.observe((from, datagram) -> {
+                if (!waiting.isEmpty()) {
+                    simulation.afterMillis(0, this::applyWaiting);
+                }
+            });
+        }
+    }
+
+    private long firstFaultMillis() {
+        return plan.steps().stream()
+                .filter(step -> !(step.action() instanceof Action.Start))
+                .mapToLong(Step::fromMillis)
+                .min()
+                .orElse(0);
+    }
+
+    /** Returns what the scenario's probe measured, if it has one. */
+    public Optional<Probe.Result> measurement() {
+        return Optional.ofNullable(probe).map(Probe::result);
     }
 
     /** Adds satellites around the ring, with faults of their own. */
@@ -91,7 +134,7 @@ public final class Experiment {
 
     /** Runs it to its end; throws an AssertionError when a property does not hold. */
     public void run() {
-        faultyMillis = plan.mixedFaults()
+        faultyMillis = plan.mixedFaults() && plan.linkLayer() == null
                 ? Math.max(plan.durationMillis() / 2, plan.durationMillis() - FAULTLESS_MILLIS)
                 : plan.durationMillis();
         startNodes();
@@ -100,7 +143,7 @@ public final class Experiment {
         }
         plan.steps().forEach(this::schedule);
         if (plan.mixedFaults()) {
-            scheduleFault(new MixedFaults(simulation));
+            scheduleFault(new MixedFaults(simulation, plan.linkLayer() != null));
         }
         boolean faultless = plan.steps().isEmpty() && !plan.mixedFaults();
         if (faultless) {
@@ -141,6 +184,12 @@ public final class Experiment {
     private void repairAndConverge() {
         apply(new Action.Mend());
         apply(new Action.Start(Action.ANY, false));
+        LinkLayer layer = plan.linkLayer();
+        for (int link = 0; layer != null && link < layer.links(); link++) {
+            for (SimulatedNode node : simulation.nodes()) {
+                node.setLinkEnabled(link, true);
+            }
+        }
         simulation.runUntil(
                 "all pauses have ended",
                 plan.durationMillis() + boundMillis(),
@@ -151,8 +200,8 @@ public final class Experiment {
             return;
         }
         convergenceMillis = simulation.runUntilOneView(boundMillis());
-        // a datagram that was late may still come and make a stir
-        simulation.runMillis(SETTLE_MILLIS);
+        // A late datagram may still arrive and cause another ring change.
+        simulation.runMillis(layer == null ? SETTLE_MILLIS : LINK_SETTLE_MILLIS);
         simulation.runUntilOneView(boundMillis());
         simulation.runUntilOneRing(MAX_DRAIN_MILLIS);
     }
@@ -163,7 +212,9 @@ public final class Experiment {
         traffic = true;
         for (SimulatedNode node : simulation.nodes()) {
             scheduleMessage(node);
-            simulation.afterMillis(STABLE_MILLIS / 2, () -> node.stepClockMillis(CLOCK_STEP_MILLIS));
+            if (plan.linkLayer() == null) { // knet measures with the monotonic clock, which never steps in reality
+                simulation.afterMillis(STABLE_MILLIS / 2, () -> node.stepClockMillis(CLOCK_STEP_MILLIS));
+            }
         }
         simulation.runMillis(STABLE_MILLIS);
         traffic = false;
@@ -175,13 +226,16 @@ public final class Experiment {
     private long boundMillis() {
         TotemSettings settings = plan.nodes().get(0);
         long round = settings.tokenMillis() + settings.consensusMillis();
+        LinkLayer layer = plan.linkLayer();
         return SETTLE_MILLIS
+                + (layer == null ? 0 : layer.maxHoldDownMillis())
                 + 2 * (settings.mergeMillis() + settings.holdMillis())
                 + (4L + plan.nodes().size()) * round;
     }
 
     private void scheduleMessage(SimulatedNode node) {
-        if (plan.messagesPerSecond() <= 0) {
+        Probe.Settings probeSettings = plan.probe();
+        if (plan.messagesPerSecond() <= 0 || (probeSettings != null && probeSettings.nodeId() == node.id())) {
             return;
         }
         long gap = (long) (-Math.log(1 - random.nextDouble()) * 1000 / plan.messagesPerSecond());
@@ -253,7 +307,23 @@ public final class Experiment {
         return from + (to > from ? random.nextInt((int) (to - from + 1)) : 0);
     }
 
+    private void applyWaiting() {
+        for (PathActions.When when : List.copyOf(waiting)) {
+            SimulatedNode node = simulation.node(when.node());
+            if (node.isRunning() && node.status().state() == when.state() && waiting.remove(when)) {
+                apply(when.action());
+            }
+        }
+    }
+
     private void apply(Action action) {
+        if (action instanceof PathActions.When when) {
+            waiting.add(when);
+            return;
+        }
+        if (action instanceof Action.Mend) {
+            waiting.clear();
+        }
         String text = action.toString();
         if (action instanceof Action.Tell) {
             simulation.note(0, text);
@@ -263,5 +333,6 @@ public final class Experiment {
         actions.merge(blank < 0 ? text : text.substring(0, blank), 1, Integer::sum);
         simulation.note(0, text);
         action.apply(simulation);
+        simulation.faultsChanged();
     }
 }

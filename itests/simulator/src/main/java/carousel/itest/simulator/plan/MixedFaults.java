@@ -6,10 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Chooses faults by chance. */
+/** Chooses random faults. */
 final class MixedFaults {
     private static final int MAX_PAUSE_MILLIS = 1500;
     private static final int MAX_GAP_MILLIS = 1500;
+
+    /** Runs with the link layer have longer timeouts, so their pauses and the gaps between their faults are longer. */
+    private static final int LINK_LAYER_TIME_FACTOR = 4;
+
     private static final int LATE_NANOS = 20_000_000;
     private static final int VERY_LATE_NANOS = 1_000_000_000;
     private static final int MAX_CLOCK_STEP_MILLIS = 3_600_000;
@@ -19,14 +23,17 @@ final class MixedFaults {
     /** Whether disks may be lost: then ring ids may come again, which some properties except. */
     private final boolean losesDisks;
 
-    MixedFaults(Simulation simulation) {
+    private final boolean hasLinkLayer;
+
+    MixedFaults(Simulation simulation, boolean hasLinkLayer) {
+        this.hasLinkLayer = hasLinkLayer;
         random = simulation.random;
         nodes = simulation.nodes().stream().map(SimulatedNode::id).toList();
         losesDisks = random.nextInt(8) == 0;
     }
 
     long nextGapMillis() {
-        return 1L + random.nextInt(MAX_GAP_MILLIS);
+        return 1L + random.nextInt(MAX_GAP_MILLIS * timeFactor());
     }
 
     Action next() {
@@ -35,14 +42,17 @@ final class MixedFaults {
             case 0, 1 -> new Action.Crash(node);
             case 2 -> new Action.Leave(node);
             case 3, 4 -> new Action.Start(Action.ANY, losesDisks && random.nextInt(4) == 0);
-            case 5 -> new Action.Pause(node, random.nextInt(MAX_PAUSE_MILLIS));
+            case 5 -> new Action.Pause(node, random.nextInt(MAX_PAUSE_MILLIS * timeFactor()));
             case 6, 7 -> new Action.Partition(sides());
             case 8, 9 -> new Action.Heal();
             case 10 -> new Action.Loss(sometimes(0.2), Action.ANY, Action.ANY);
             case 11 -> new Action.Duplicate(sometimes(0.3), 1 + random.nextInt(3));
             case 12 -> new Action.Reorder(sometimes(0.3), random.nextInt(lateNanos()));
             case 13 -> new Action.Corrupt(sometimes(0.1), false);
-            case 14 -> new Action.Clock(node, random.nextInt(2 * MAX_CLOCK_STEP_MILLIS) - MAX_CLOCK_STEP_MILLIS);
+            case 14 ->
+                hasLinkLayer
+                        ? new PathActions.PowerOff(node)
+                        : new Action.Clock(node, random.nextInt(2 * MAX_CLOCK_STEP_MILLIS) - MAX_CLOCK_STEP_MILLIS);
             case 15 ->
                 random.nextBoolean()
                         ? new Action.Loss(sometimes(1), node, Action.ANY)
@@ -52,12 +62,16 @@ final class MixedFaults {
         };
     }
 
-    /** A cut between a node and itself is none. */
-    private static Action cutOrGone(int from, int to) {
-        return from == to ? new Action.Gone(from) : new Action.Cut(from, to);
+    private int timeFactor() {
+        return hasLinkLayer ? LINK_LAYER_TIME_FACTOR : 1;
     }
 
-    /** Now and then so late that a datagram comes into another ring. */
+    /** Returns a cut, or a false report of an exit if both ends are the same node. */
+    private Action cutOrGone(int from, int to) {
+        return from == to && !hasLinkLayer ? new Action.Gone(from) : new Action.Cut(from, to);
+    }
+
+    /** Returns a delay that is sometimes long enough for a datagram to arrive in a later ring. */
     private int lateNanos() {
         return random.nextInt(3) == 0 ? VERY_LATE_NANOS : LATE_NANOS;
     }

@@ -2,10 +2,13 @@ package carousel.itest.simulator.plan;
 
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.DelayShape;
+import carousel.itest.simulator.LinkLayer;
+import carousel.itest.simulator.failover.Probe;
 import carousel.totem.internal.SequenceStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that decides, together with a seed, what happens in a simulation.
@@ -18,7 +21,9 @@ import java.util.Random;
  * @param delay the time on the way
  * @param steps what is done
  * @param mixedFaults whether random faults are added
- * @param start where the numbers of each ring begin
+ * @param start the first sequence numbers of each ring
+ * @param linkLayer the settings of the link layer, or null to run Totem directly on the network
+ * @param probe the probe that measures stalls and latency, or null
  */
 public record Plan(
         List<TotemSettings> nodes,
@@ -29,7 +34,9 @@ public record Plan(
         Action.Delay delay,
         List<Step> steps,
         boolean mixedFaults,
-        SequenceStart start) {
+        SequenceStart start,
+        @Nullable LinkLayer linkLayer,
+        Probe.@Nullable Settings probe) {
     private static final int MAX_TOKEN_MILLIS = 600;
     private static final int LARGE_CLUSTER = 32;
     private static final int LARGE_CLUSTER_SEND_JOIN_MILLIS = 80;
@@ -54,7 +61,8 @@ public record Plan(
             case 2 -> new SequenceStart(Integer.MAX_VALUE - 200, Integer.MAX_VALUE - 100);
             default -> SequenceStart.ZERO;
         };
-        return new Plan(nodes, durationMillis, messagesPerSecond, 1, maxBytes, delay, List.of(), true, start);
+        return new Plan(
+                nodes, durationMillis, messagesPerSecond, 1, maxBytes, delay, List.of(), true, start, null, null);
     }
 
     private static TotemSettings settings(int nodeId, long token, int netMtuBytes, Random random) {
@@ -81,11 +89,6 @@ public record Plan(
                 nodeId);
     }
 
-    /** What Corosync makes of its defaults (totem-protocol 1). */
-    static long tokenMillis(int nodeCount) {
-        return 3000 + 650L * Math.max(0, nodeCount - 2);
-    }
-
     /** A healthy cluster with light traffic. */
     public static Plan quiet(int nodeCount, long durationMillis) {
         // the joins of a large cluster have to be spread: each one heard for the first time is answered by one
@@ -93,7 +96,7 @@ public record Plan(
         settings.sendJoin(nodeCount > LARGE_CLUSTER ? LARGE_CLUSTER_SEND_JOIN_MILLIS : 0);
         List<TotemSettings> nodes = new ArrayList<>();
         for (int id = 1; id <= nodeCount; id++) {
-            nodes.add(settings.of(id, tokenMillis(nodeCount)));
+            nodes.add(settings.of(id, nodeCount, false));
         }
         return new Plan(
                 nodes,
@@ -104,6 +107,8 @@ public record Plan(
                 new Action.Delay(DelayShape.UNIFORM, 200_000, 400_000),
                 List.of(),
                 false,
-                SequenceStart.ZERO);
+                SequenceStart.ZERO,
+                null,
+                null);
     }
 }

@@ -1,11 +1,17 @@
 package carousel.itest.simulator.plan;
 
+import carousel.api.knet.Knet;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.DelayShape;
+import carousel.itest.simulator.failover.Probe;
 import carousel.totem.internal.SequenceStart;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a scenario file; docs/simulator.md describes it. */
 public final class PlanReader {
@@ -14,6 +20,7 @@ public final class PlanReader {
 
     private static final double MAX_SECONDS = 1e6;
     private static final int MAX_MESSAGE_BYTES = 1_000_000;
+    private static final int MAX_KNET_NODE_ID = 65_535;
     private static final long MILLIS = 1000;
 
     private final ScenarioSettings settings = new ScenarioSettings();
@@ -25,6 +32,9 @@ public final class PlanReader {
     private int maxBytes = 200;
     private Action.Delay delay = new Action.Delay(DelayShape.UNIFORM, 200_000, 400_000);
     private boolean mixedFaults;
+    private int links;
+    private final Set<Integer> daemons = new TreeSet<>();
+    private Probe.@Nullable Settings probe;
 
     private PlanReader() {}
 
@@ -61,6 +71,15 @@ public final class PlanReader {
             case "nodes" -> nodes(words);
             case "seconds" -> seconds = words.range("the duration", 0.001, MAX_SECONDS)[1];
             case "minutes" -> seconds = 60 * words.range("the duration", 0.001, MAX_SECONDS)[1];
+            case "links" -> links = (int) words.integer("the number of links", 1, Knet.MAX_LINKS);
+            case "daemons" -> {
+                do {
+                    daemons.add(words.node());
+                } while (words.hasMore());
+            }
+            case "probe" ->
+                probe = new Probe.Settings(
+                        words.node(), (int) words.integer("the length of messages", 1, MAX_MESSAGE_BYTES));
             case "set" -> settings.read(words);
             case "traffic" -> traffic(words);
             case "delay" -> delay = ActionReader.delay(words);
@@ -130,10 +149,19 @@ public final class PlanReader {
 
     private Plan plan(long durationMillis) throws PlanFormatException {
         for (Step step : steps) {
-            checkNodes(step.action());
+            checkNodes(step.action().toString(), step.action().nodes());
+            checkLinks(step.action());
+        }
+        checkNodes("daemons", daemons);
+        checkNodes("probe", probe == null ? List.of() : List.of(probe.nodeId()));
+        if (links == 0 && !daemons.isEmpty()) {
+            throw new PlanFormatException("\"daemons\" needs the link layer; add \"links 1\"");
+        }
+        if (links > 0 && nodes.stream().anyMatch(id -> id < 0 || id > MAX_KNET_NODE_ID)) {
+            throw new PlanFormatException("with the link layer, node ids must be from 1 to " + MAX_KNET_NODE_ID);
         }
         List<TotemSettings> all = nodes.stream()
-                .map(id -> settings.of(id, Plan.tokenMillis(nodes.size())))
+                .map(id -> settings.of(id, nodes.size(), links > 0))
                 .toList();
         return new Plan(
                 all,
@@ -144,13 +172,25 @@ public final class PlanReader {
                 delay,
                 steps,
                 mixedFaults,
-                SequenceStart.ZERO);
+                SequenceStart.ZERO,
+                links == 0 ? null : settings.linkLayer(links, daemons, nodes.size()),
+                probe);
     }
 
-    private void checkNodes(Action action) throws PlanFormatException {
-        for (int node : action.nodes()) {
+    private void checkLinks(Action action) throws PlanFormatException {
+        if (action instanceof PathActions.When when) {
+            checkLinks(when.action());
+        } else if (action instanceof PathActions.ChangeLink change && change.link() >= links) {
+            throw new PlanFormatException("\"" + action + "\" needs \"links " + (change.link() + 1) + "\" or more");
+        } else if (links > 0 && (action instanceof Action.Clock || action instanceof Action.Gone)) {
+            throw new PlanFormatException("\"" + action + "\" cannot be used with the link layer");
+        }
+    }
+
+    private void checkNodes(String line, Collection<Integer> named) throws PlanFormatException {
+        for (int node : named) {
             if (node != Action.ANY && !nodes.contains(node)) {
-                throw new PlanFormatException("\"" + action + "\": there is no node " + Integer.toUnsignedString(node));
+                throw new PlanFormatException("\"" + line + "\": there is no node " + Integer.toUnsignedString(node));
             }
         }
     }

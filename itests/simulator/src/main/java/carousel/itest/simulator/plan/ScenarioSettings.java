@@ -1,12 +1,18 @@
 package carousel.itest.simulator.plan;
 
 import carousel.api.totem.TotemSettings;
+import carousel.itest.simulator.LinkLayer;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Settings of the nodes by their names in corosync.conf. What is not set follows from the token time-out as in Corosync. */
 final class ScenarioSettings {
     private static final long MAX = 1_000_000_000;
+
+    private static final long DEFAULT_TOKEN_MILLIS = 3000;
+    private static final long DEFAULT_COEFFICIENT_MILLIS = 650;
+    private static final long DEFAULT_QUARANTINE_MILLIS = 10_000;
 
     private final Map<String, Long> values = new TreeMap<>();
 
@@ -14,6 +20,8 @@ final class ScenarioSettings {
         String name = words.word("a setting");
         switch (name) {
             case "token",
+                    "token_coefficient",
+                    "quarantine_time",
                     "token_warning",
                     "token_retransmit",
                     "hold",
@@ -44,8 +52,26 @@ final class ScenarioSettings {
         values.put("send_join", millis);
     }
 
-    TotemSettings of(int nodeId, long tokenMillis) {
-        long token = values.getOrDefault("token", tokenMillis);
+    LinkLayer linkLayer(int links, Set<Integer> daemons, int nodeCount) {
+        long token = get("token", DEFAULT_TOKEN_MILLIS);
+        long silence = values.containsKey("token_coefficient") ? effectiveTokenMillis(nodeCount, true) : token;
+        return new LinkLayer(
+                links,
+                daemons,
+                token,
+                silence + get("consensus", 0),
+                get("quarantine_time", DEFAULT_QUARANTINE_MILLIS));
+    }
+
+    /** Adds the coefficient (totem-protocol 1). Without the link layer, a token that is set has none by default. */
+    private long effectiveTokenMillis(int nodeCount, boolean hasLinkLayer) {
+        long coefficient =
+                get("token_coefficient", hasLinkLayer || !values.containsKey("token") ? DEFAULT_COEFFICIENT_MILLIS : 0);
+        return get("token", DEFAULT_TOKEN_MILLIS) + coefficient * Math.max(0, nodeCount - 2);
+    }
+
+    TotemSettings of(int nodeId, int nodeCount, boolean hasLinkLayer) {
+        long token = effectiveTokenMillis(nodeCount, hasLinkLayer);
         TotemSettings d = TotemSettings.defaults(nodeId, token);
         return new TotemSettings(
                 nodeId,

@@ -1,0 +1,117 @@
+package carousel.itest.simulator;
+
+import carousel.api.knet.ConnectivitySettings;
+import carousel.api.knet.Knet;
+import carousel.api.knet.KnetListener;
+import carousel.api.knet.KnetSettings;
+import carousel.api.knet.LinkSettings;
+import carousel.api.totem.FailoverSettings;
+import carousel.api.totem.Totem;
+import carousel.knet.internal.KnetComponent;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The real link layer of one incarnation of a node. It connects knet to the ring in the same way as the engine. */
+final class NodeLinks implements KnetListener {
+    // Corosync's defaults for an interface.
+    private static final int PRIORITY = 1;
+    private static final int PING_PRECISION = 2048;
+    private static final int PONG_COUNT = 2;
+
+    private final int nodeId;
+    private final LinkLayer layer;
+    private final List<Integer> allNodeIds;
+    private @Nullable Totem totem;
+
+    final SimulatedTransport transport;
+    final Knet knet;
+
+    NodeLinks(Simulation simulation, SimulatedNode node, SimulatedLoop loop, LinkLayer layer) {
+        this.layer = layer;
+        nodeId = node.id();
+        allNodeIds = simulation.nodes().stream().map(SimulatedNode::id).toList();
+        transport = new SimulatedTransport(simulation.network, node);
+        KnetComponent component = new KnetComponent();
+        component.bindTransport(transport, Map.of());
+        knet = component.open(KnetSettings.defaults(nodeId), loop, this);
+    }
+
+    /**
+     * Opens the links to all other nodes.
+     *
+     * @param tokenMillis the effective token timeout, from which Corosync derives the heartbeat
+     */
+    void open(Totem ring, long tokenMillis) {
+        totem = ring;
+        if (!isDaemon()) {
+            knet.connectivity().configure(new ConnectivitySettings(true, layer.baseTokenMillis(), 0, 0));
+            FailoverSettings defaults = FailoverSettings.defaults(layer.baseTokenMillis(), allNodeIds);
+            ring.setFailover(new FailoverSettings(
+                    true,
+                    layer.baseTokenMillis(),
+                    layer.evictionMillis(),
+                    layer.quarantineMillis(),
+                    defaults.votes(),
+                    defaults.expectedVotes()));
+        }
+        for (int peer : peers()) {
+            knet.addHost(peer, "node" + peer);
+            for (int link = 0; link < layer.links(); link++) {
+                knet.addLink(peer, linkSettings(peer, link, tokenMillis));
+            }
+        }
+    }
+
+    private LinkSettings linkSettings(int peer, int link, long tokenMillis) {
+        return new LinkSettings(
+                link,
+                transport.name(),
+                SimulatedTransport.address(nodeId, link),
+                SimulatedTransport.address(peer, link),
+                PRIORITY,
+                tokenMillis / (2 * PONG_COUNT),
+                tokenMillis / PONG_COUNT,
+                PING_PRECISION,
+                PONG_COUNT);
+    }
+
+    void setLinkEnabled(int link, boolean enabled) {
+        peers().forEach(peer -> knet.setLinkEnabled(peer, link, enabled));
+    }
+
+    private List<Integer> peers() {
+        return allNodeIds.stream().filter(id -> id != nodeId).toList();
+    }
+
+    private boolean isDaemon() {
+        return layer.daemons().contains(nodeId);
+    }
+
+    @Override
+    public void received(int sourceHostId, ByteBuffer datagram) {
+        if (totem != null) {
+            totem.received(sourceHostId, datagram);
+        }
+    }
+
+    @Override
+    public void reachabilityChanged(int hostId, boolean reachable) {
+        // The engine does not pass this to the ring either.
+    }
+
+    @Override
+    public void hostGone(int hostId) {
+        if (totem != null && !isDaemon()) {
+            totem.memberGone(hostId);
+        }
+    }
+
+    @Override
+    public void connectivityChanged() {
+        if (totem != null) {
+            totem.connectivityChanged();
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package carousel.itest.simulator;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+/** The faults that affect only some paths of the network. In a path, the node id 0 stands for every node. */
+public final class PathFaults {
+    /** How well one direction of a path works, from best to worst. */
+    public enum Quality {
+        HEALTHY,
+        IMPAIRED,
+        CUT
+    }
+
+    private record Delay(long minNanos, long maxNanos) {}
+
+    private final Map<Integer, Integer> sides = new HashMap<>();
+    private final Set<Long> cuts = new HashSet<>();
+    /** Pairs of a node id and a link number. */
+    private final Set<Long> unplugged = new HashSet<>();
+
+    private final Map<Long, Double> lossRates = new HashMap<>();
+    private final Map<Long, Integer> maxPacketBytes = new HashMap<>();
+    private final Map<Integer, Delay> slowNodes = new HashMap<>();
+
+    PathFaults() {}
+
+    void partition(int side, int nodeId) {
+        sides.put(nodeId, side);
+    }
+
+    void cut(int from, int to) {
+        cuts.add(pair(from, to));
+    }
+
+    void setLoss(int from, int to, double rate) {
+        if (rate > 0) {
+            lossRates.put(pair(from, to), rate);
+        } else {
+            lossRates.remove(pair(from, to));
+        }
+    }
+
+    /** Disconnects one link of a node in both directions. */
+    public void unplug(int nodeId, int link) {
+        unplugged.add(pair(nodeId, link));
+    }
+
+    /** Silently drops the packets on a path that are longer than the limit. */
+    public void limitPacketSize(int from, int to, int bytes) {
+        maxPacketBytes.put(pair(from, to), bytes);
+    }
+
+    /** Delays each packet to or from a node by a random time in the range, which also reorders them. */
+    public void slowDown(int nodeId, long minNanos, long maxNanos) {
+        slowNodes.put(nodeId, new Delay(minNanos, maxNanos));
+    }
+
+    /** Removes partitions and cuts, and reconnects unplugged links. */
+    void heal() {
+        sides.clear();
+        cuts.clear();
+        unplugged.clear();
+    }
+
+    void clear() {
+        heal();
+        lossRates.clear();
+        maxPacketBytes.clear();
+        slowNodes.clear();
+    }
+
+    /** Returns whether any path has a fault. */
+    public boolean exist() {
+        return sides.size()
+                        + cuts.size()
+                        + unplugged.size()
+                        + lossRates.size()
+                        + maxPacketBytes.size()
+                        + slowNodes.size()
+                > 0;
+    }
+
+    /** Returns the quality of the best of the links from one node to another. */
+    public Quality quality(int from, int to, int links) {
+        boolean isCut = true;
+        for (int link = 0; link < links; link++) {
+            isCut &= blocks(from, to, link, 0);
+        }
+        if (isCut || lossRate(from, to) >= 1) {
+            return Quality.CUT;
+        }
+        boolean isSlow = slowNodes.containsKey(from) || slowNodes.containsKey(to);
+        boolean isLimited = maxPacketBytes(from, to) < Integer.MAX_VALUE;
+        return isSlow || isLimited || lossRate(from, to) > 0 ? Quality.IMPAIRED : Quality.HEALTHY;
+    }
+
+    /** Returns whether every packet of this size is lost. */
+    boolean blocks(int from, int to, int link, int bytes) {
+        return (!sides.isEmpty() && !sides.getOrDefault(from, 0).equals(sides.getOrDefault(to, 0)))
+                || (!cuts.isEmpty() && cuts.contains(pair(from, to)))
+                || (!unplugged.isEmpty()
+                        && (unplugged.contains(pair(from, link)) || unplugged.contains(pair(to, link))))
+                || (!maxPacketBytes.isEmpty() && bytes > maxPacketBytes(from, to));
+    }
+
+    boolean dropsAtRandom(int from, int to, Random random) {
+        return !lossRates.isEmpty() && random.nextDouble() < lossRate(from, to);
+    }
+
+    long extraDelayNanos(int from, int to, Random random) {
+        return slowNodes.isEmpty() ? 0 : delayNanos(from, random) + delayNanos(to, random);
+    }
+
+    private long delayNanos(int nodeId, Random random) {
+        Delay delay = slowNodes.get(nodeId);
+        return delay == null ? 0 : DelayShape.UNIFORM.nanos(random, delay.minNanos(), delay.maxNanos());
+    }
+
+    private double lossRate(int from, int to) {
+        double rate = lossRates.getOrDefault(pair(from, to), 0.0);
+        rate = Math.max(rate, lossRates.getOrDefault(pair(from, 0), 0.0));
+        return Math.max(rate, lossRates.getOrDefault(pair(0, to), 0.0));
+    }
+
+    private int maxPacketBytes(int from, int to) {
+        int bytes = Integer.MAX_VALUE;
+        for (long path : new long[] {pair(from, to), pair(from, 0), pair(0, to), pair(0, 0)}) {
+            bytes = Math.min(bytes, maxPacketBytes.getOrDefault(path, bytes));
+        }
+        return bytes;
+    }
+
+    private static long pair(int first, int second) {
+        return (long) first << 32 | Integer.toUnsignedLong(second);
+    }
+}

@@ -1,0 +1,15 @@
+package carousel.itest.simulator;
+
+import carousel.api.totem.ConfigurationChange;
+
+/** Receives the events that checks and measurements of a whole cluster need. */
+public interface RunObserver {
+    /** Called when a node installs a ring. The node still reports its previous ring during the call. */
+    void installed(SimulatedNode node, ConfigurationChange ring);
+
+    /** Called when a node delivers a message of an application. */
+    void delivered(SimulatedNode node, int senderNodeId);
+
+    /** Called after an action of the scenario, which may have added or removed a fault. */
+    default void faultsChanged() {}
+}

@@ -1,0 +1,187 @@
+package carousel.itest.simulator.failover;
+
+import carousel.api.totem.ConfigurationChange;
+import carousel.api.totem.RingId;
+import carousel.api.totem.RingState;
+import carousel.api.totem.TotemSettings;
+import carousel.itest.simulator.LinkLayer;
+import carousel.itest.simulator.RunObserver;
+import carousel.itest.simulator.SimulatedNode;
+import carousel.itest.simulator.Simulation;
+import carousel.itest.simulator.check.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Checks the safety rules of failure detection (W-1 to W-4) and the bound on stalls (W-5). Each node has one vote. */
+public final class FailoverChecker implements RunObserver {
+    private static final long TICK_MILLIS = 20;
+
+    /** A node that a majority ring has left out, and that still has an older majority ring. */
+    private record Straggler(SimulatedNode node, RingId oldRing, ConfigurationChange newRing, long sinceMillis) {}
+
+    private final Simulation simulation;
+    private final LinkLayer layer;
+    private final TotemSettings settings;
+    private final FaultHistory history;
+    private final List<Straggler> stragglers = new ArrayList<>();
+    private RingId majorityRing = RingId.NONE;
+    private List<Integer> majority = List.of();
+    private long progressMillis;
+
+    private FailoverChecker(Simulation simulation, LinkLayer layer, TotemSettings settings) {
+        this.simulation = simulation;
+        this.layer = layer;
+        this.settings = settings;
+        history = new FaultHistory(simulation, layer.links(), layer.baseTokenMillis(), settings.tokenMillis());
+    }
+
+    /** Begins to check a simulation whose nodes have all been added. */
+    public static void attach(Simulation simulation, LinkLayer layer, TotemSettings settings) {
+        FailoverChecker checker = new FailoverChecker(simulation, layer, settings);
+        simulation.addRunObserver(checker);
+        checker.tick();
+    }
+
+    @Override
+    public void faultsChanged() {
+        history.changed();
+    }
+
+    @Override
+    public void delivered(SimulatedNode node, int senderNodeId) {
+        if (isMajority(node.members())) {
+            progressMillis = simulation.nowMillis();
+        }
+    }
+
+    @Override
+    public void installed(SimulatedNode node, ConfigurationChange ring) {
+        history.update();
+        if (!isMajority(ring.members())) {
+            checkBlame(node, "lost its majority in", ring);
+        } else if (!ring.ring().equals(majorityRing)) {
+            for (SimulatedNode other : simulation.nodes()) {
+                if (other.isRunning() && !ring.members().contains(other.id())) {
+                    leftOut(other, ring);
+                }
+            }
+            majorityRing = ring.ring();
+            majority = List.copyOf(ring.members());
+        }
+    }
+
+    private void leftOut(SimulatedNode node, ConfigurationChange ring) {
+        if (majority.contains(node.id())) {
+            checkBlame(node, "was evicted by", ring);
+            checkCorosyncSchedule(node, ring);
+        }
+        if (!isMixed() && isMajority(node.members())) {
+            stragglers.add(new Straggler(node, node.ring(), ring, simulation.nowMillis()));
+        }
+    }
+
+    /** Checks W-1. Corosync's membership protocol can drop healthy nodes after network faults, so mixed rings can too. */
+    private void checkBlame(SimulatedNode node, String event, ConfigurationChange ring) {
+        if ((isMixed() && (history.hadNetworkFault() || history.hadStartOrStop()))
+                || !history.blameless().contains(node)) {
+            return;
+        }
+        String reason = history.pauseMillis(node) > 0
+                ? "none of its pauses reached the token timeout of " + layer.baseTokenMillis() + " ms"
+                : "it had no fault";
+        throw violation("W-1: node %d %s ring %s of %s, but %s", node.id(), event, ring.ring(), ring.members(), reason);
+    }
+
+    /** Checks W-3. A node that starts or stops makes even daemons gather before the token timeout. */
+    private void checkCorosyncSchedule(SimulatedNode node, ConfigurationChange ring) {
+        if (!layer.daemons().contains(node.id())
+                || history.hadStartOrStop()
+                || !history.isIsolated(node, ring.members())) {
+            return;
+        }
+        // The token timer may have started one hold time before the fault.
+        long earliestMillis = settings.tokenMillis() + settings.consensusMillis() - settings.tokenRetransmitMillis();
+        long millis = simulation.nowMillis() - history.firstFaultMillis();
+        if (millis < earliestMillis) {
+            throw violation(
+                    "W-3: daemon %d was evicted by ring %s %d ms after the first fault; Corosync needs at least %d ms",
+                    node.id(), ring.ring(), millis, earliestMillis);
+        }
+    }
+
+    private void tick() {
+        simulation.afterMillis(TICK_MILLIS, this::tick);
+        history.update();
+        stragglers.removeIf(straggler -> !straggler.node().isRunning()
+                || !straggler.node().ring().equals(straggler.oldRing())
+                || !history.isIsolated(straggler.node(), straggler.newRing().members()));
+        stragglers.forEach(this::checkSkew);
+        checkProgress();
+    }
+
+    /** Checks W-2. */
+    private void checkSkew(Straggler straggler) {
+        long maxSkewMillis = layer.baseTokenMillis() / 3 + history.pauseMillis(straggler.node());
+        if (!straggler.node().isPaused() && simulation.nowMillis() - straggler.sinceMillis() > maxSkewMillis) {
+            throw violation(
+                    "W-2: isolated node %d still has the majority ring %s, %d ms after ring %s was formed without it",
+                    straggler.node().id(),
+                    straggler.oldRing(),
+                    maxSkewMillis,
+                    straggler.newRing().ring());
+        }
+    }
+
+    /** Checks W-4 and W-5. */
+    private void checkProgress() {
+        List<SimulatedNode> healthy = history.healthyNow();
+        if (healthy.isEmpty() || isIdle(healthy)) {
+            progressMillis = simulation.nowMillis();
+        }
+        long stallMillis = simulation.nowMillis() - Math.max(progressMillis, history.lastChangeMillis());
+        long maxStallMillis = 2 * layer.evictionMillis();
+        if (stallMillis > maxStallMillis
+                && !isMixed()
+                && !history.healthyThroughout().isEmpty()) {
+            throw violation(
+                    "W-5: nodes %s are a healthy majority, but no majority has delivered a message for %d ms",
+                    ids(history.healthyThroughout()), maxStallMillis);
+        }
+        // The links come up within one token timeout. Two attempts to form a ring may then fail.
+        long maxRecoveryMillis = settings.tokenMillis() + 2 * (settings.tokenMillis() + settings.consensusMillis());
+        if (stallMillis > maxRecoveryMillis && !(isMixed() && history.hasNetworkFault())) {
+            throw violation(
+                    "W-4: nodes %s have been a healthy majority for %d ms, but no majority delivers messages",
+                    ids(healthy), maxRecoveryMillis);
+        }
+    }
+
+    /** Returns whether some of these nodes have a working majority ring, and none of them waits for a message there. */
+    private boolean isIdle(List<SimulatedNode> healthy) {
+        List<SimulatedNode> members =
+                healthy.stream().filter(node -> isMajority(node.members())).toList();
+        return !members.isEmpty()
+                && members.stream()
+                        .allMatch(node -> node.isSynchronised()
+                                && node.backlog() + node.undelivered() == 0
+                                && node.status().state() == RingState.OPERATIONAL);
+    }
+
+    private boolean isMixed() {
+        return !layer.daemons().isEmpty();
+    }
+
+    private boolean isMajority(List<Integer> members) {
+        return members.size() > simulation.nodes().size() / 2;
+    }
+
+    private static List<Integer> ids(List<SimulatedNode> nodes) {
+        return nodes.stream().map(SimulatedNode::id).toList();
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency of this project
+    private Violation violation(String format, Object... values) {
+        return new Violation(simulation.describe(String.format(Locale.ROOT, format, values)));
+    }
+}

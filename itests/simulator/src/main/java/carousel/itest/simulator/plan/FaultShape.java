@@ -1,0 +1,109 @@
+package carousel.itest.simulator.plan;
+
+import carousel.itest.simulator.failover.Probe;
+import java.util.Locale;
+
+/**
+ * The standard faults, with what a ring of Carousel nodes must achieve under each at the default timeouts. {@link
+ * ShapeWriter} turns them into the lines of a scenario.
+ */
+public enum FaultShape {
+    POWEROFF(4500, RingChanges.ONE),
+    LOWEST(4500, RingChanges.ONE),
+    TWO(4500, RingChanges.ONE),
+    SPLIT(4500, RingChanges.ONE),
+    CRASH(4500, RingChanges.ONE),
+    DEAF(4500, RingChanges.ONE),
+    MUTE(4500, RingChanges.ONE),
+    PAIR(2000, RingChanges.NONE),
+    ONEWAY(2000, RingChanges.NONE),
+    BRIDGE(2000, RingChanges.NONE),
+    LOSSY_PAIR(2000, RingChanges.NONE),
+    LARGE(4500, RingChanges.NONE),
+    LARGE_NODE(4500, RingChanges.ANY),
+    FLAP(4500, RingChanges.ANY),
+    LOSSY(4500, RingChanges.ANY),
+    SLOW(6000, RingChanges.ANY),
+    // The second victim cannot be evicted before it has been silent for a token timeout of its own.
+    IN_GATHER(7500, RingChanges.ANY),
+    IN_COMMIT(7500, RingChanges.ANY),
+    IN_RECOVERY(7500, RingChanges.ANY),
+    PAUSE(3000, RingChanges.NONE),
+    LONG_PAUSE(4500, RingChanges.ANY),
+    UNPLUG(2000, RingChanges.NONE),
+    DISABLE(200, RingChanges.NONE),
+    LOSS1(2000, RingChanges.NONE),
+    LOSS5(2000, RingChanges.NONE);
+
+    private static final double MAX_STALLED_SHARE = 0.2;
+    private static final double MAX_LATENCY_RATIO = 0.1;
+
+    private enum RingChanges {
+        NONE,
+        ONE,
+        ANY
+    }
+
+    private final long maxGapMillis;
+    private final RingChanges ringChanges;
+
+    FaultShape(long maxGapMillis, RingChanges ringChanges) {
+        this.maxGapMillis = maxGapMillis;
+        this.ringChanges = ringChanges;
+    }
+
+    /** Returns whether a majority of a cluster of this size survives the fault. */
+    public boolean fits(int nodeCount) {
+        return switch (this) {
+            case TWO, SPLIT, IN_GATHER, IN_COMMIT, IN_RECOVERY -> nodeCount >= 5;
+            default -> nodeCount >= 3;
+        };
+    }
+
+    /** Returns whether the requirement is a latency, relative to that with Corosync's timing. */
+    public boolean comparesLatency() {
+        return this == LOSS1 || this == LOSS5;
+    }
+
+    boolean needsTwoLinks() {
+        return this == UNPLUG || this == DISABLE;
+    }
+
+    boolean needsLargeMessages() {
+        return this == LARGE || this == LARGE_NODE;
+    }
+
+    /**
+     * Returns whether a measurement meets the requirement.
+     *
+     * @param corosyncP99Millis the latency with Corosync's timing; used only if {@link #comparesLatency}
+     */
+    public boolean isMetBy(Probe.Result result, double corosyncP99Millis) {
+        boolean isFast = comparesLatency()
+                ? result.p99Millis() <= MAX_LATENCY_RATIO * corosyncP99Millis
+                : result.longestGapMillis() <= maxGapMillis && result.stalledShare() <= MAX_STALLED_SHARE;
+        return isFast
+                && switch (ringChanges) {
+                    case NONE -> result.ringChanges() == 0;
+                    case ONE -> result.ringChanges() == 1;
+                    case ANY -> true;
+                };
+    }
+
+    /** Describes the requirement. */
+    public String requirement() {
+        String time = comparesLatency() ? "0.1 of Corosync's p99" : maxGapMillis / 1e3 + " s";
+        return time
+                + switch (ringChanges) {
+                    case NONE -> ", no change";
+                    case ONE -> ", 1 change";
+                    case ANY -> ", 20 %";
+                };
+    }
+
+    /** Returns the name on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,136 @@
+package carousel.itest.simulator.plan;
+
+import carousel.api.totem.RingState;
+import carousel.itest.simulator.Simulation;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** The actions for partial failures: single paths, single links, and faults in the middle of a ring change. */
+final class PathActions {
+    private PathActions() {}
+
+    /** Kills a node together with its host, so that no closed port is reported to the others. */
+    record PowerOff(int node) implements Action {
+        @Override
+        public List<Integer> nodes() {
+            return List.of(node);
+        }
+
+        @Override
+        public void apply(Simulation simulation) {
+            simulation.node(node).powerOff();
+        }
+
+        @Override
+        public String toString() {
+            return "poweroff " + ActionText.name(node);
+        }
+    }
+
+    /** Cuts both directions between two groups of nodes. Nodes in neither group still reach both. */
+    record Separate(List<Integer> left, List<Integer> right) implements Action {
+        @Override
+        public List<Integer> nodes() {
+            return Stream.concat(left.stream(), right.stream()).toList();
+        }
+
+        @Override
+        public void apply(Simulation simulation) {
+            for (int first : left) {
+                for (int second : right) {
+                    simulation.network.cut(first, second);
+                    simulation.network.cut(second, first);
+                }
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "separate " + ActionText.names(left) + " | " + ActionText.names(right);
+        }
+    }
+
+    /** Delays the packets to and from a node. */
+    record Slow(int node, long minNanos, long maxNanos) implements Action {
+        @Override
+        public List<Integer> nodes() {
+            return List.of(node);
+        }
+
+        @Override
+        public void apply(Simulation simulation) {
+            simulation.network.paths.slowDown(node, minNanos, maxNanos);
+        }
+
+        @Override
+        public String toString() {
+            return "slow " + ActionText.name(node) + " " + ActionText.millis(minNanos) + ".."
+                    + ActionText.millis(maxNanos) + " ms";
+        }
+    }
+
+    /** Silently drops the packets that are longer than a limit. */
+    record BlackHole(int maxBytes, int from, int to) implements Action {
+        @Override
+        public List<Integer> nodes() {
+            return List.of(from, to);
+        }
+
+        @Override
+        public void apply(Simulation simulation) {
+            simulation.network.paths.limitPacketSize(from, to, maxBytes);
+        }
+
+        @Override
+        public String toString() {
+            return "blackhole " + maxBytes + ActionText.path(from, to);
+        }
+    }
+
+    /** Pulls the cable of one link of a node, or disables or enables the link as an administrator would. */
+    record ChangeLink(Change change, int node, int link) implements Action {
+        enum Change {
+            UNPLUG,
+            DISABLE,
+            ENABLE
+        }
+
+        @Override
+        public List<Integer> nodes() {
+            return List.of(node);
+        }
+
+        @Override
+        public void apply(Simulation simulation) {
+            if (change == Change.UNPLUG) {
+                simulation.network.paths.unplug(node, link);
+            } else {
+                simulation.node(node).setLinkEnabled(link, change == Change.ENABLE);
+            }
+        }
+
+        @Override
+        public String toString() {
+            return change.name().toLowerCase(Locale.ROOT) + " " + ActionText.name(node) + " link " + link;
+        }
+    }
+
+    /** Runs an action as soon as the node enters a state of the ring. {@link Experiment} does the waiting. */
+    record When(int node, RingState state, Action action) implements Action {
+        @Override
+        public List<Integer> nodes() {
+            return Stream.concat(Stream.of(node), action.nodes().stream()).toList();
+        }
+
+        @Override
+        public void apply(Simulation simulation) {
+            action.apply(simulation);
+        }
+
+        @Override
+        public String toString() {
+            return "when " + ActionText.name(node) + " " + state.name().toLowerCase(Locale.ROOT) + " " + action;
+        }
+    }
+}

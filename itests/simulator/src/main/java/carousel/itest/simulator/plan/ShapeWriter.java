@@ -1,0 +1,186 @@
+package carousel.itest.simulator.plan;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/** Writes scenarios for the link layer from {@link FaultShape}s. The scenario text can be saved, edited and run. */
+public final class ShapeWriter {
+    /** The node that measures in the standard scenarios. It is never a victim there. */
+    private static final int PROBE_NODE = 2;
+
+    /** The cluster is calm by then, so that all properties apply. */
+    private static final long FIRST_FAULT_MILLIS = 20_000;
+
+    private static final long STANDARD_TOKEN_MILLIS = 3000;
+
+    private final List<String> lines = new ArrayList<>();
+    private final Random random;
+    private final int nodeCount;
+
+    /** Whether victims and intensities are random instead of the standard ones. */
+    private final boolean varies;
+
+    private long tokenMillis = STANDARD_TOKEN_MILLIS;
+
+    private ShapeWriter(long seed, int nodeCount, boolean varies) {
+        random = new Random(seed * 0x9E3779B97F4A7C15L);
+        int[] sizes = {3, 3, 4, 5, 5, 5, 6, 7, 9};
+        this.nodeCount = nodeCount > 0 ? nodeCount : sizes[random.nextInt(sizes.length)];
+        this.varies = varies;
+    }
+
+    /** Writes the standard scenario of one fault: default timeouts, a probe on node 2, and the last node as the victim. */
+    public static List<String> standard(
+            FaultShape shape, long seed, int nodeCount, Collection<Integer> daemons, long faultMillis) {
+        ShapeWriter writer = new ShapeWriter(seed, nodeCount, false);
+        long fromMillis = FIRST_FAULT_MILLIS + writer.random.nextInt(10_000);
+        writer.cluster(shape.needsTwoLinks() ? 2 : 1, daemons, fromMillis + faultMillis);
+        writer.lines.add("traffic none");
+        writer.lines.add("probe " + PROBE_NODE + (shape.needsLargeMessages() ? " 4000" : " 64"));
+        writer.fault(shape, fromMillis, fromMillis + faultMillis);
+        return writer.lines;
+    }
+
+    /**
+     * Writes a scenario with a random cluster and random faults, some of which overlap.
+     *
+     * @param nodeCount the size of the cluster, at least 3, or 0 for a random size
+     * @param daemons the nodes that behave like daemons; if it is empty, one scenario in four has random ones
+     */
+    public static List<String> random(long seed, int nodeCount, Collection<Integer> daemons, long durationMillis) {
+        ShapeWriter writer = new ShapeWriter(seed, nodeCount, true);
+        writer.randomScenario(daemons, durationMillis);
+        return writer.lines;
+    }
+
+    private void randomScenario(Collection<Integer> givenDaemons, long durationMillis) {
+        int links = random.nextInt(4) == 0 ? 2 : 1;
+        List<Integer> someNodes = shuffledNodes().subList(0, 1 + random.nextInt(nodeCount - 1));
+        boolean isMixed = random.nextInt(4) == 0;
+        cluster(links, givenDaemons.isEmpty() && isMixed ? someNodes : givenDaemons, durationMillis);
+        tokenMillis = random.nextInt(3) == 0 ? 1000 : STANDARD_TOKEN_MILLIS;
+        lines.add("set token " + tokenMillis);
+        if (random.nextInt(4) == 0) {
+            lines.add("set quarantine_time 60000");
+        }
+        lines.add(oneOf("traffic none", "traffic 0.1/s", "traffic 2/s", "traffic 2/s 16..4000"));
+        lines.add(oneOf("delay uniform 0.5..1 ms", "delay exponential 0.5..4 ms", "delay normal 2..8 ms"));
+        if (random.nextInt(5) == 0) {
+            lines.add("faults mixed");
+        }
+        List<FaultShape> shapes = new ArrayList<>(List.of(FaultShape.values()));
+        shapes.removeIf(shape -> !shape.fits(nodeCount) || (shape.needsTwoLinks() && links < 2));
+        for (long from = FIRST_FAULT_MILLIS + random.nextInt(3000); from < durationMillis; ) {
+            long to = Math.min(durationMillis, from + 500 + random.nextLong(10 * tokenMillis));
+            fault(shapes.get(random.nextInt(shapes.size())), from, to);
+            if (random.nextInt(3) == 0) {
+                fault(shapes.get(random.nextInt(shapes.size())), from + random.nextLong(to - from), to);
+            }
+            at(to, "mend");
+            at(to, "start all");
+            from = to + (random.nextInt(3) == 0 ? 1 + random.nextInt(10_000) : 30_000 + random.nextInt(15_000));
+        }
+    }
+
+    private void cluster(int links, Collection<Integer> daemons, long durationMillis) {
+        lines.add("nodes " + nodeCount);
+        lines.add("links " + links);
+        if (!daemons.isEmpty()) {
+            lines.add("daemons " + ActionText.names(daemons));
+        }
+        lines.add("seconds " + ActionText.seconds(durationMillis));
+        lines.add("at 0 start all");
+    }
+
+    private void fault(FaultShape shape, long from, long to) {
+        lines.add("# " + shape);
+        List<Integer> nodes = varies ? shuffledNodes() : allNodes();
+        int first = nodes.get(0);
+        int witness = nodes.get(PROBE_NODE - 1);
+        int second = nodes.get(nodeCount - 2);
+        int victim = nodes.get(nodeCount - 1);
+        String minority = ActionText.names(nodes.subList(nodeCount / 2 + 1, nodeCount));
+        switch (shape) {
+            case POWEROFF -> at(from, (varies && random.nextBoolean() ? "poweroff " : "partition ") + victim);
+            case LOWEST -> at(from, "partition 1");
+            case TWO -> at(from, "partition " + second + " | " + victim);
+            case SPLIT -> at(from, "partition " + minority);
+            case CRASH -> at(from, "crash " + victim);
+            case DEAF -> at(from, "loss 100% to " + victim);
+            case MUTE -> at(from, "loss 100% from " + victim);
+            case PAIR -> at(from, "separate " + first + " | " + victim);
+            case ONEWAY -> at(from, "cut " + victim + " > " + first);
+            case BRIDGE -> at(from, "separate " + ActionText.names(nodes.subList(0, nodeCount / 2)) + " | " + minority);
+            case LOSSY_PAIR -> between(from, "loss " + vary(30, 10, 70) + "%", first, victim);
+            case LARGE -> between(from, "blackhole " + vary(1000, 600, 1400), witness, victim);
+            case LARGE_NODE -> around(from, "blackhole " + vary(1000, 600, 1400), victim);
+            case FLAP -> flap(victim, from, to);
+            case LOSSY -> around(from, "loss " + vary(30, 10, 70) + "%", victim);
+            case SLOW -> {
+                long millis = vary(1500, 100, tokenMillis);
+                at(from, "slow " + victim + " " + millis + ".." + 2 * millis + " ms");
+            }
+            case IN_GATHER -> duringRingChange(from, victim, witness, "gather", second);
+            case IN_COMMIT -> duringRingChange(from, victim, witness, "commit", second);
+            case IN_RECOVERY -> duringRingChange(from, victim, witness, "recovery", second);
+            case PAUSE -> at(from, "pause " + victim + " " + vary(2500, tokenMillis / 4, tokenMillis) + " ms");
+            case LONG_PAUSE -> at(from, "pause " + victim + " " + vary(10_000, tokenMillis, 4 * tokenMillis) + " ms");
+            case UNPLUG -> at(from, "unplug " + victim + " link 0");
+            case DISABLE -> {
+                at(from, "disable " + victim + " link 0");
+                at(to, "enable " + victim + " link 0");
+            }
+            case LOSS1 -> at(from, "loss 1%");
+            case LOSS5 -> at(from, "loss 5%");
+        }
+    }
+
+    private void flap(int victim, long from, long to) {
+        for (long time = from; time < to; time += vary(3000, tokenMillis / 4, 2 * tokenMillis)) {
+            at(time, "partition " + victim);
+            time += vary(9000, tokenMillis / 4, 3 * tokenMillis);
+            at(Math.min(time, to), "heal");
+        }
+    }
+
+    private void duringRingChange(long from, int victim, int witness, String state, int secondVictim) {
+        at(from, "partition " + victim);
+        at(from, "when " + witness + " " + state + " partition " + victim + " | " + secondVictim);
+    }
+
+    private void between(long millis, String action, int first, int second) {
+        at(millis, action + " from " + first + " to " + second);
+        at(millis, action + " from " + second + " to " + first);
+    }
+
+    private void around(long millis, String action, int node) {
+        at(millis, action + " from " + node);
+        at(millis, action + " to " + node);
+    }
+
+    private void at(long millis, String action) {
+        lines.add("at " + ActionText.seconds(millis) + " " + action);
+    }
+
+    private long vary(long standard, long min, long max) {
+        return varies ? random.nextLong(min, max + 1) : standard;
+    }
+
+    private String oneOf(String... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
+    private List<Integer> allNodes() {
+        return IntStream.rangeClosed(1, nodeCount).boxed().toList();
+    }
+
+    private List<Integer> shuffledNodes() {
+        List<Integer> nodes = new ArrayList<>(allNodes());
+        Collections.shuffle(nodes, random);
+        return nodes;
+    }
+}
