@@ -3,6 +3,8 @@ package carousel.api.node;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.knet.ConnectivityView;
+import carousel.api.totem.FailoverStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -71,5 +73,31 @@ public interface Node {
     default CompletableFuture<Void> setLinkEnabled(int linkNumber, boolean enabled) {
         return CompletableFuture.failedFuture(
                 new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This node does not support disabling links."));
+    }
+
+    /**
+     * Returns the state of failure detection, including quarantined nodes and recent faults. Works without quorum, and
+     * fails as {@link #status} does.
+     */
+    default CompletableFuture<FailoverStatus> failoverStatus() {
+        return CompletableFuture.completedFuture(FailoverStatus.OFF);
+    }
+
+    /**
+     * Returns the connectivity between the nodes, as they report it. Works without quorum, and fails as {@link #status}
+     * does. The view has no reports if the node does not use knet.
+     */
+    default CompletableFuture<ConnectivityView> connectivity() {
+        return CompletableFuture.completedFuture(ConnectivityView.NONE);
+    }
+
+    /**
+     * Ends the quarantine of any node. The future completes when the request is accepted; another node is released as soon
+     * as the request reaches it. Fails with NOT_EXIST if the node is not known to be quarantined, and otherwise as {@link
+     * #status} does.
+     */
+    default CompletableFuture<Void> releaseQuarantine(int nodeId) {
+        return CompletableFuture.failedFuture(new CorosyncException(
+                CorosyncStatus.NOT_EXIST, "Node " + Integer.toUnsignedString(nodeId) + " is not quarantined."));
     }
 }

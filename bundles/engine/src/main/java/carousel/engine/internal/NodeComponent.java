@@ -2,6 +2,7 @@ package carousel.engine.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationReader;
+import carousel.api.knet.ConnectivityView;
 import carousel.api.knet.DirectLinksFactory;
 import carousel.api.knet.KnetFactory;
 import carousel.api.loop.EventLoop;
@@ -9,6 +10,7 @@ import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.node.RingDatagram;
 import carousel.api.service.ClusterService;
+import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.TotemFactory;
 import carousel.engine.internal.process.ProcessExit;
 import carousel.engine.internal.ring.MembershipTrace;
@@ -153,6 +155,24 @@ public final class NodeComponent implements Node {
     public CompletableFuture<Void> setLinkEnabled(int linkNumber, boolean enabled) {
         return lifecycle.query(node -> {
             node.ring().setLinkEnabled(linkNumber, enabled);
+            return null;
+        });
+    }
+
+    @Override
+    public CompletableFuture<FailoverStatus> failoverStatus() {
+        return lifecycle.query(node -> node.ring().totem().failoverStatus());
+    }
+
+    @Override
+    public CompletableFuture<ConnectivityView> connectivity() {
+        return lifecycle.query(node -> node.ring().connectivity().view());
+    }
+
+    @Override
+    public CompletableFuture<Void> releaseQuarantine(int nodeId) {
+        return lifecycle.query(node -> {
+            node.ring().releaseQuarantine(nodeId);
             return null;
         });
     }

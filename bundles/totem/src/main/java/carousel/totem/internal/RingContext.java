@@ -93,7 +93,7 @@ public final class RingContext {
         this.settings = settings;
         this.nodeId = settings.nodeId();
         this.loop = loop;
-        this.network = new ConfinableNetwork(network, nodeId);
+        this.network = new ConfinableNetwork(network);
         this.store = store;
         this.listener = listener;
         this.start = start;

@@ -104,7 +104,7 @@ public final class RingStates {
         failover.scheduleCheck();
     }
 
-    /** Forms a ring with this node as its only member, without waiting for other nodes (E-3). */
+    /** Forms a ring with this node as its only member, without waiting for other nodes (U-3). */
     public void withdraw() {
         RingContext.LOG.debug("withdrawing from ring {}.", context.ringId);
         moveTo(RingState.GATHER);

@@ -3,18 +3,19 @@ package carousel.totem.internal.failover;
 import carousel.api.knet.Connectivity;
 import carousel.api.totem.TotemNetwork;
 import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.wire.Header;
+import carousel.totem.internal.wire.MessageType;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The ring's network. During a quarantine it limits broadcasts to the members, so that no other ring starts a merge. */
 public final class ConfinableNetwork implements TotemNetwork {
     private final TotemNetwork network;
-    private final int localNodeId;
+
     private @Nullable NodeSet recipients;
 
-    public ConfinableNetwork(TotemNetwork network, int localNodeId) {
+    public ConfinableNetwork(TotemNetwork network) {
         this.network = network;
-        this.localNodeId = localNodeId;
     }
 
     /** Limits broadcasts to a set, which is not copied, or removes the limit if it is null. */
@@ -29,10 +30,11 @@ public final class ConfinableNetwork implements TotemNetwork {
             network.broadcast(datagram, loopback);
             return;
         }
+        if (Header.type(datagram, datagram.position()) == MessageType.MERGE_DETECT) {
+            return;
+        }
         for (int i = 0; i < nodes.size(); i++) {
-            if (loopback || nodes.get(i) != localNodeId) {
-                network.unicast(nodes.get(i), datagram);
-            }
+            network.unicast(nodes.get(i), datagram);
         }
     }
 

@@ -34,7 +34,7 @@ public final class Failover {
     private final Readmission readmission;
     private final LoopTimer timer;
 
-    /** Whether all members support fast eviction (E-1). */
+    /** Whether all members support fast eviction (U-1). */
     private boolean isFast;
 
     private boolean isTokenLate;

@@ -5,7 +5,7 @@ import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import java.util.concurrent.TimeUnit;
 
-/** Decides which members have failed (E-2), and whether this node is the one that is cut off (E-3, E-4). */
+/** Decides which members have failed (U-2), and whether this node is the one that is cut off (U-3, U-4). */
 final class FailureDetector {
     private final RingContext context;
     private final Peers peers;
@@ -16,7 +16,7 @@ final class FailureDetector {
     }
 
     /**
-     * Returns the candidates to evict now, which are either all unresponsive candidates or none (E-2). Members adopt
+     * Returns the candidates to evict now, which are either all unresponsive candidates or none (U-2). Members adopt
      * each other's failed lists. If this node accused only some, a member that it cannot hear, and so has not consulted,
      * could adopt a false accusation.
      */
@@ -56,7 +56,7 @@ final class FailureDetector {
     }
 
     /**
-     * Returns whether a majority of the members may have evicted this node (E-3). If other members still respond, they
+     * Returns whether a majority of the members may have evicted this node (U-3). If other members still respond, they
      * get some time to form a ring with it first.
      */
     boolean isIsolated() {
@@ -69,7 +69,7 @@ final class FailureDetector {
                         || links.unansweredWallNanos(id) >= evictionNanos(id) + graceNanos));
     }
 
-    /** Returns whether a member reports that it has formed a majority ring without this node (E-4). */
+    /** Returns whether a member reports that it has formed a majority ring without this node (U-4). */
     boolean isEvicted() {
         return !peers.select(
                         context.members, id -> hasLeft(id) && peers.note(id).hasMajority())

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Keeps an evicted node from disturbing the majority until its path works in both directions (E-5). Otherwise each
+ * Keeps an evicted node from disturbing the majority until its path works in both directions (U-5). Otherwise each
  * datagram from a node that receives nothing would stall the ring for another eviction time.
  */
 final class Readmission {

@@ -114,7 +114,7 @@ public final class Gathering {
         }
     }
 
-    /** Marks nodes as failed without waiting for the token and consensus timeouts (E-2). */
+    /** Marks nodes as failed without waiting for the token and consensus timeouts (U-2). */
     public void fail(NodeSet nodes, GatherReason reason) {
         proc.addAll(nodes);
         failed.addAll(nodes);
