@@ -104,6 +104,36 @@ class KeyChangeTest {
     }
 
     @Test
+    void failoverKeysAppearOnlyWhenSet() throws Exception {
+        assertFalse(running.keys().containsKey("totem.failure_detection"));
+        assertFalse(running.keys().containsKey("totem.quarantine_time"));
+        running = change("totem.failure_detection", CmapValue.of("corosync")).next();
+        running =
+                change("totem.quarantine_time", CmapValue.unsigned32(3_600_000)).next();
+        assertEquals("corosync", running.keys().get("totem.failure_detection"));
+        assertEquals("3600000", running.keys().get("totem.quarantine_time"));
+        assertEquals(
+                "0",
+                change("totem.quarantine_time", CmapValue.unsigned32(0))
+                        .next()
+                        .keys()
+                        .get("totem.quarantine_time"));
+    }
+
+    @Test
+    void rejectsInvalidFailoverKeysInCmapAndFile() {
+        assertThrows(ConfigurationException.class, () -> change("totem.failure_detection", CmapValue.of("fast")));
+        assertThrows(
+                ConfigurationException.class, () -> change("totem.quarantine_time", CmapValue.unsigned32(3_600_001)));
+        assertEquals(
+                List.of(
+                        "parser error: corosync.conf:3: Invalid totem.failure_detection. Should be adaptive or corosync",
+                        "parser error: corosync.conf:4: Value of key \"totem.quarantine_time\" is expected to be integer"
+                                + " in range (0..3600000), but \"3600001\" was given"),
+                fixture.problems(totem("failure_detection: fast", "quarantine_time: 3600001") + NODES));
+    }
+
+    @Test
     void updatesLinksAndLogging() throws Exception {
         ReloadPlan priority = change("totem.interface.1.knet_link_priority", CmapValue.unsigned8(9));
         assertEquals(9, present(priority.next().interfaces().get(1)).priority());

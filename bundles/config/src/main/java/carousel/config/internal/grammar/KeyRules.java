@@ -26,6 +26,7 @@ public final class KeyRules {
                         + " token_retransmit hold join send_join consensus merge downcheck fail_recv_const"
                         + " seqno_unchanged_const heartbeat_failures_allowed max_network_delay window_size max_messages"
                         + " miss_count_const netmtu knet_pmtud_interval knet_mtu knet_compression_threshold");
+        type("totem", NumberType.U32, "quarantine_time");
         type("totem", NumberType.I32, "knet_compression_level");
         type("totem", NumberType.U64, "config_version");
         type("totem.interface", NumberType.U8, "linknumber ttl knet_link_priority");
@@ -64,6 +65,11 @@ public final class KeyRules {
                 "knet_compression_model",
                 "Invalid compression model. Should be zlib, lz4, lz4hc, lzo2, lzma, bzip2 or zstd",
                 "zlib lz4 lz4hc lzo2 lzma bzip2 zstd");
+        allowedValues(
+                "totem",
+                "failure_detection",
+                "Invalid totem.failure_detection. Should be adaptive or corosync",
+                "adaptive corosync");
         allowedValues("system", "qb_ipc_type", "Invalid system.qb_ipc_type", "native shm socket");
         allowedValues("system", "sched_rr", "Invalid system.sched_rr value", "yes no");
         allowedValues("system", "move_to_root_cgroup", "Invalid system.move_to_root_cgroup", "yes no auto");
@@ -72,6 +78,8 @@ public final class KeyRules {
 
     /** Matches the link or node number at the end of a section path. Rules do not depend on it. */
     private static final Pattern NUMBER = Pattern.compile("\\.[0-9]+$");
+
+    private static final long MAX_QUARANTINE_MILLIS = 3_600_000;
 
     private KeyRules() {}
 
@@ -114,7 +122,7 @@ public final class KeyRules {
         try {
             NumberType type = numberType(section, key);
             if (type != null) {
-                keys.putNumber(path, type.parse(path, value));
+                keys.putNumber(path, checkRange(path, type.parse(path, value)));
                 return;
             }
             AllowedValues allowedValues =
@@ -134,6 +142,15 @@ public final class KeyRules {
             keys.markRejected(path);
             throw e;
         }
+    }
+
+    private static CmapValue.IntegerValue checkRange(String path, CmapValue.IntegerValue value)
+            throws InvalidLineException {
+        if (path.equals("totem.quarantine_time") && value.number() > MAX_QUARANTINE_MILLIS) {
+            throw new InvalidLineException("Value of key \"" + path + "\" is expected to be integer in range (0.."
+                    + MAX_QUARANTINE_MILLIS + "), but \"" + value + "\" was given");
+        }
+        return value;
     }
 
     /**

@@ -38,9 +38,10 @@ class ConfigurationKeysPageTest {
     private static final Pattern OTHER_PAGES = Pattern.compile("(sam|satellites|maglev)(\\..*)?");
 
     /** These keys do not show in the typed settings of the test cluster, so their defaults are not checked. */
-    private static final Pattern UNTYPED = Pattern.compile("(resources|nozzle)\\..*"
-            + "|totem\\.(cluster_uuid|config_version|corosync_release|extra_sections|clear_node_high_bit|version)"
-            + "|totem\\.(ip_version|key|interface\\.(linknumber|mcastaddr|broadcast|ttl))");
+    private static final Pattern UNTYPED = Pattern.compile(
+            "(resources|nozzle)\\..*"
+                    + "|totem\\.(cluster_uuid|config_version|corosync_release|extra_sections|clear_node_high_bit|version)"
+                    + "|totem\\.(ip_version|key|failure_detection|quarantine_time|interface\\.(linknumber|mcastaddr|broadcast|ttl))");
 
     /** The reader passes on a new value of these keys, but the bundle that uses it reads it only at startup. */
     private static final Pattern READ_AT_STARTUP = Pattern.compile("resources\\.watchdog_.*"
@@ -67,7 +68,7 @@ class ConfigurationKeysPageTest {
 
     /** Valid values that differ from the default, for the keys for which {@link #otherValue} has no rule. */
     private static final Map<String, String> OTHER_VALUES = pairs("""
-            transport=udpu ip_version=ipv4 netmtu=1400 corosync_release=3.1.7 link_mode=active
+            transport=udpu ip_version=ipv4 netmtu=1400 corosync_release=3.1.7 link_mode=active failure_detection=corosync
             crypto_cipher=aes128 crypto_hash=sha1 crypto_model=openssl knet_compression_model=zlib
             consensus=5000 linknumber=0 knet_transport=sctp mcastaddr=239.1.1.1 ring0_addr=10.0.0.9
             provider=corosync_votequorum auto_tie_breaker_node=highest wait_for_all=1
