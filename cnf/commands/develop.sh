@@ -120,6 +120,7 @@ help_bench() {
 Runs a benchmark on this machine, and compares with the other product if it is installed. Needs root for namespaces.
 
   cluster     three nodes compared with three Corosync daemons: throughput, latency, failover, startup, memory
+  faults      stalls and latency on a healthy node while a peer or the network is faulty, compared with Corosync
   ipc         a libcpg client of Carousel and of Corosync: message rate, call rate, latency (--nodes 1 or 3)
   jgroups     three embedded nodes compared with JGroups: time to the first message, throughput, latency, memory
   knet        Carousel's knet compared with libknet: messages per second, CPU time per message
@@ -136,10 +137,10 @@ bench() {
     kind=${1:-}
     [ $# -eq 0 ] || shift
     case $kind in
-        cluster | console | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
+        cluster | console | faults | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
         ipc) exec "$root/itests/benchmarks/run-cluster" ipc "$@" ;;
         --help | -h) help_bench ;;
-        "") misuse "bench needs a kind: cluster, console, ipc, jgroups, knet, maglev, sam or satellites" ;;
+        "") misuse "bench needs a kind: cluster, console, faults, ipc, jgroups, knet, maglev, sam or satellites" ;;
         *) misuse "unknown kind \"$kind\" for bench" ;;
     esac
 }
