@@ -1,0 +1,103 @@
+package carousel.api.diagnosis;
+
+import carousel.api.knet.ConnectivityView;
+import carousel.api.knet.NodeReport;
+import carousel.api.knet.PathState;
+import carousel.api.knet.PeerReport;
+import carousel.api.knet.Route;
+import carousel.api.node.Node;
+import carousel.api.totem.FailoverStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * A snapshot of what one node knows about the health of the cluster. It needs neither a ring nor quorum. Immutable; no
+ * method blocks.
+ *
+ * @param localNodeId the node that took the snapshot
+ * @param nodeNames the names of the configured nodes, by id
+ * @param members the members of the local node's ring
+ * @param connectivity the latest reports of the local node and its peers; empty if the transport is not knet
+ * @param failover the state of the failure detector
+ */
+public record Diagnosis(
+        int localNodeId,
+        Map<Integer, String> nodeNames,
+        List<Integer> members,
+        ConnectivityView connectivity,
+        FailoverStatus failover) {
+    /** Three reporting intervals. The interval is 5 s, or 0.5 s per node in a large cluster. */
+    private static final long MIN_REPORT_LIFETIME_MILLIS = 15_000;
+
+    private static final long REPORT_LIFETIME_PER_NODE_MILLIS = 1500;
+
+    /** Copies the collections. */
+    public Diagnosis {
+        nodeNames = Map.copyOf(nodeNames);
+        members = List.copyOf(members);
+    }
+
+    /** Takes a snapshot of a node. Callable from any thread. The future fails if the node has stopped. */
+    public static CompletableFuture<Diagnosis> of(Node node) {
+        CompletableFuture<ConnectivityView> connectivity = node.connectivity();
+        CompletableFuture<FailoverStatus> failover = node.failoverStatus();
+        return node.status()
+                .thenCompose(status -> connectivity.thenCombine(
+                        failover,
+                        (view, state) -> new Diagnosis(
+                                status.nodeId(),
+                                status.nodeNames(),
+                                status.ring().members(),
+                                view,
+                                state)));
+    }
+
+    /** Returns the reports that describe the present. Omits old ones, and those of peers from which nothing arrives. */
+    public List<NodeReport> currentReports() {
+        long lifetimeMillis = Math.max(MIN_REPORT_LIFETIME_MILLIS, REPORT_LIFETIME_PER_NODE_MILLIS * nodeNames.size());
+        Set<Integer> silent = connectivity.reports().stream()
+                .filter(report -> report.nodeId() == localNodeId)
+                .flatMap(report -> report.peers().stream())
+                .filter(Diagnosis::isSilent)
+                .map(PeerReport::nodeId)
+                .collect(Collectors.toSet());
+        return connectivity.reports().stream()
+                .filter(report -> report.ageMillis() <= lifetimeMillis && !silent.contains(report.nodeId()))
+                .toList();
+    }
+
+    private static boolean isSilent(PeerReport peer) {
+        return peer.route() == Route.NONE
+                && peer.links().stream().noneMatch(link -> link.state() == PathState.RECEIVE_ONLY);
+    }
+
+    /** Analyses the snapshot and returns the findings, the most urgent first. A healthy cluster has no faults. */
+    public List<Finding> findings() {
+        List<Finding> findings = new ArrayList<>(new PathAnalysis(this).findings());
+        findings.addAll(new NodeAnalysis(this).findings(findings));
+        findings.sort(Comparator.comparing(Finding::kind)
+                .thenComparing(Finding::nodeId, Integer::compareUnsigned)
+                .thenComparing(Finding::linkNumber));
+        return List.copyOf(findings);
+    }
+
+    /** Returns "node 1" or "nodes 1, 2". */
+    static String describe(Collection<Integer> nodeIds) {
+        return nodeIds.stream()
+                .sorted(Integer::compareUnsigned)
+                .map(Integer::toUnsignedString)
+                .collect(Collectors.joining(", ", nodeIds.size() == 1 ? "node " : "nodes ", ""));
+    }
+
+    /** Returns the node's id, followed by its name if it has one: "3 (db3)". */
+    String idAndName(int nodeId) {
+        String name = nodeNames.getOrDefault(nodeId, "");
+        return Integer.toUnsignedString(nodeId) + (name.isEmpty() ? "" : " (" + name + ")");
+    }
+}
