@@ -23,10 +23,15 @@ public final class Responses {
 
     /** Returns the node's status. Fails if no node is running or it does not respond in time. */
     public static NodeStatus status(@Nullable Node node) throws CommandFailure, InterruptedException {
+        return await(running(node).status(), NO_RESPONSE);
+    }
+
+    /** Returns the node, or fails if none is running. */
+    public static Node running(@Nullable Node node) throws CommandFailure {
         if (node == null) {
             throw new CommandFailure("No node is running in this framework.");
         }
-        return await(node.status(), NO_RESPONSE);
+        return node;
     }
 
     /** Waits for a future with the default timeout. A failure or timeout is thrown as a command failure. */

@@ -221,6 +221,35 @@ public final class Usage {
                 sam
                 sam stop savings""";
 
+    public static final String DOCTOR = """
+            doctor [--json] [-h]
+
+            Diagnoses the connectivity between the nodes, and names faulty nodes and links. Works without quorum.
+            Exits with 0 if it finds no fault, and with 2 if it finds one.
+
+            options:
+                --json  print one JSON object instead of text
+                -h      display this help
+
+            Examples:
+                doctor
+                doctor --json""";
+
+    public static final String QUARANTINE = """
+            quarantine [--json] [-h]
+            quarantine release NODE|all
+
+            Lists the nodes that stay out of the ring because they were flapping or slow, or releases one of them
+            early. NODE is an id or a name.
+
+            options:
+                --json  print one JSON object instead of a table
+                -h      display this help
+
+            Examples:
+                quarantine
+                quarantine release node3""";
+
     public static final String WATCH = """
             watch [--interval SECONDS] [--count N] [--json] [-h]
             Shows the ring, members, quorum, message rates and links continuously. On a terminal, the page is

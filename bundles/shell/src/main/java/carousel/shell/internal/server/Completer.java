@@ -45,6 +45,8 @@ final class Completer {
             Map.entry("keygen", List.of("--help", "--key-file", "--less-secure", "--random-file", "--size")),
             Map.entry("ring", List.of("--help", "--json")),
             Map.entry("links", List.of("--help", "--json")),
+            Map.entry("doctor", List.of("--help", "--json")),
+            Map.entry("quarantine", List.of("--help", "--json")),
             Map.entry("maglev", List.of("--help", "--json")),
             Map.entry("providers", List.of("--help", "--json")),
             Map.entry("services", List.of("--help", "--json")),
@@ -133,6 +135,7 @@ final class Completer {
             case "undeploy" -> isFirstOperand(words) ? source.bundleNames() : List.of();
             case "on" -> isFirstOperand(words) ? nodeLists(prefix) : List.of();
             case "config" -> isFirstOperand(words) ? List.of("list", "set", "unset") : List.of();
+            case "quarantine" -> words.size() == 1 ? List.of("release") : nodeLists("");
             case "links" -> source.links();
             case "sam" -> words.size() == 1 ? SamCommand.ACTIONS : List.of();
             default -> List.of();

@@ -1,0 +1,71 @@
+package carousel.shell.internal.view;
+
+import carousel.api.diagnosis.Diagnosis;
+import carousel.api.diagnosis.Finding;
+import carousel.api.node.Node;
+import carousel.api.quorum.Quorum;
+import carousel.api.quorum.Votequorum;
+import carousel.shell.internal.command.CommandFailure;
+import carousel.shell.internal.command.Responses;
+import carousel.shell.internal.command.ToolOutput;
+import carousel.shell.internal.command.Usage;
+import java.util.List;
+import org.apache.felix.service.command.Descriptor;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+
+/** The shell command {@code carousel:doctor}. */
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = DoctorCommand.class,
+        property = {"osgi.command.scope=carousel", "osgi.command.function=doctor"})
+public final class DoctorCommand {
+    private static final int FAULTS_FOUND = 2;
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Node node;
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Quorum quorum;
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Votequorum votequorum;
+
+    /** Runs the command. */
+    @Descriptor(Usage.DOCTOR)
+    public void doctor(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
+        run(arguments, ToolOutput.ofCommand());
+    }
+
+    void run(String[] arguments, ToolOutput output) throws CommandFailure, InterruptedException {
+        ViewOptions options = ViewOptions.parse("doctor", arguments);
+        if (options.usage()) {
+            output.line(Usage.DOCTOR);
+            return;
+        }
+        Diagnosis diagnosis = Responses.await(Diagnosis.of(Responses.running(node)), Responses.NO_RESPONSE);
+        List<Finding> findings = diagnosis.findings();
+        QuorumView votes = QuorumView.of(quorum, votequorum);
+        output.line(
+                options.json()
+                        ? DoctorJson.of(diagnosis, findings, votes).text()
+                        : DoctorText.of(diagnosis, findings, votes));
+        if (findings.stream().anyMatch(finding -> finding.kind().isFault())) {
+            throw new CommandFailure(FAULTS_FOUND, "");
+        }
+    }
+}

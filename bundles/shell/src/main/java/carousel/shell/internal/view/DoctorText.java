@@ -1,0 +1,139 @@
+package carousel.shell.internal.view;
+
+import carousel.api.diagnosis.Diagnosis;
+import carousel.api.diagnosis.Finding;
+import carousel.api.knet.NodeReport;
+import carousel.api.knet.PathReport;
+import carousel.api.knet.PeerReport;
+import carousel.api.knet.Route;
+import carousel.api.totem.FailoverStatus;
+import carousel.text.Printable;
+import carousel.text.TextTable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Formats a diagnosis as text: a summary, a connectivity matrix for each link, and the findings. */
+final class DoctorText {
+    private static final String LEGEND = """
+            Each row shows how that node sees its peers. ok: healthy; N%: heartbeat loss; down: no response;
+            one-way: receives but cannot send; mtu: drops large packets; key: cannot decrypt; off: disabled;
+            via N: relayed through node N; ?: no current report (unreachable, Corosync or an older Carousel).""";
+
+    private record Position(int observerId, int peerId) {}
+
+    private DoctorText() {}
+
+    static String of(Diagnosis diagnosis, List<Finding> findings, @Nullable QuorumView quorum) {
+        List<String> lines = new ArrayList<>();
+        lines.add(line("Node", label(diagnosis, diagnosis.localNodeId())));
+        lines.add(line(
+                "Members",
+                diagnosis.members().stream().map(Integer::toUnsignedString).collect(Collectors.joining(", "))));
+        if (quorum != null) {
+            lines.add(line("Quorum", quorum.text()));
+        }
+        lines.add(line("Failover", failover(diagnosis.failover())));
+        SortedMap<Integer, Map<Position, String>> links = cellsByLink(diagnosis);
+        links.forEach((number, cells) -> lines.add("\n" + matrix(diagnosis, number, cells)));
+        if (!links.isEmpty()) {
+            lines.add("\n" + LEGEND);
+        }
+        List<Finding> faults =
+                findings.stream().filter(finding -> finding.kind().isFault()).toList();
+        List<Finding> notes =
+                findings.stream().filter(finding -> !finding.kind().isFault()).toList();
+        lines.add(faults.isEmpty() ? "\nNo faults found." : section("Faults", faults));
+        if (!notes.isEmpty()) {
+            lines.add(section("Notes", notes));
+        }
+        return String.join("\n", lines);
+    }
+
+    private static String line(String title, String value) {
+        return String.format(Locale.ROOT, "%-10s%s", title, Printable.of(value));
+    }
+
+    private static String label(Diagnosis diagnosis, int nodeId) {
+        return (Integer.toUnsignedString(nodeId) + " " + diagnosis.nodeNames().getOrDefault(nodeId, "")).strip();
+    }
+
+    private static String failover(FailoverStatus status) {
+        return switch (status.mode()) {
+            case FAST -> "fast; a silent node is evicted after " + status.evictionMillis() + " ms";
+            case MIXED -> "Corosync's timing, because not all members support fast failover";
+            case COROSYNC -> "Corosync's timing";
+        };
+    }
+
+    private static SortedMap<Integer, Map<Position, String>> cellsByLink(Diagnosis diagnosis) {
+        SortedMap<Integer, Map<Position, String>> links = new TreeMap<>();
+        for (NodeReport report : diagnosis.currentReports()) {
+            for (PeerReport peer : report.peers()) {
+                for (PathReport link : peer.links()) {
+                    links.computeIfAbsent(link.linkNumber(), number -> new HashMap<>())
+                            .put(
+                                    new Position(report.nodeId(), peer.nodeId()),
+                                    cell(peer, link)
+                                            + (peer.route() == Route.RELAYED
+                                                    ? ", via " + Integer.toUnsignedString(peer.relayNodeId())
+                                                    : ""));
+                }
+            }
+        }
+        return links;
+    }
+
+    private static String cell(PeerReport peer, PathReport link) {
+        return switch (link.state()) {
+            case DISABLED -> "off";
+            case SILENT -> peer.keyMismatch() ? "key" : "down";
+            case RECEIVE_ONLY -> "one-way";
+            case UP -> {
+                if (link.dropsLargePackets()) {
+                    yield "mtu";
+                }
+                yield link.lossPercent() > 0 ? link.lossPercent() + "%" : "ok";
+            }
+        };
+    }
+
+    private static TextTable matrix(Diagnosis diagnosis, int linkNumber, Map<Position, String> cells) {
+        List<Integer> ids = Stream.concat(
+                        diagnosis.nodeNames().keySet().stream(),
+                        cells.keySet().stream().flatMap(cell -> Stream.of(cell.observerId(), cell.peerId())))
+                .distinct()
+                .sorted(Integer::compareUnsigned)
+                .toList();
+        TextTable table = new TextTable(
+                Stream.concat(Stream.of("LINK " + linkNumber), ids.stream().map(Integer::toUnsignedString))
+                        .toArray(String[]::new));
+        for (int observer : ids) {
+            List<String> row = new ArrayList<>(List.of(label(diagnosis, observer)));
+            ids.forEach(
+                    peer -> row.add(peer == observer ? "-" : cells.getOrDefault(new Position(observer, peer), "?")));
+            table.row(row.toArray());
+        }
+        return table;
+    }
+
+    /** Lists findings, with the advice once after each run of the same kind. */
+    private static String section(String title, List<Finding> findings) {
+        StringBuilder text = new StringBuilder("\n" + title + ":");
+        for (int i = 0; i < findings.size(); i++) {
+            Finding finding = findings.get(i);
+            text.append("\n- ").append(Printable.of(finding.message()));
+            if (i + 1 == findings.size() || findings.get(i + 1).kind() != finding.kind()) {
+                text.append("\n  ").append(finding.kind().advice());
+            }
+        }
+        return text.toString();
+    }
+}

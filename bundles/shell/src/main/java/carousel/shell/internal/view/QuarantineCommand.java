@@ -1,0 +1,118 @@
+package carousel.shell.internal.view;
+
+import carousel.api.node.Node;
+import carousel.api.totem.QuarantinedNode;
+import carousel.shell.internal.command.CommandFailure;
+import carousel.shell.internal.command.Responses;
+import carousel.shell.internal.command.Usage;
+import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
+import carousel.text.TextTable;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.felix.service.command.Descriptor;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+
+/** The shell command {@code carousel:quarantine}. */
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = QuarantineCommand.class,
+        property = {"osgi.command.scope=carousel", "osgi.command.function=quarantine"})
+public final class QuarantineCommand {
+    private static final String NONE = "No node is quarantined.";
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Node node;
+
+    /** Runs the command. */
+    @Descriptor(Usage.QUARANTINE)
+    public String quarantine(@Descriptor("options, release NODE") String[] arguments)
+            throws CommandFailure, InterruptedException {
+        ViewOptions options = ViewOptions.parseWithOperands("quarantine", arguments);
+        if (options.usage()) {
+            return Usage.QUARANTINE;
+        }
+        List<String> operands = options.operands();
+        if (!operands.isEmpty() && (operands.size() != 2 || !operands.get(0).equals("release"))) {
+            throw new CommandFailure("quarantine: invalid arguments \"" + Printable.of(String.join(" ", operands))
+                    + "\"; expected none, or release followed by a node id, a node name or all");
+        }
+        Node running = Responses.running(node);
+        Map<Integer, String> names = Responses.status(running).nodeNames();
+        List<QuarantinedNode> quarantined =
+                Responses.await(running.failoverStatus(), Responses.NO_RESPONSE).quarantined();
+        if (operands.isEmpty()) {
+            return options.json() ? json("quarantined", quarantined, names) : table(quarantined, names);
+        }
+        List<QuarantinedNode> selected = select(operands.get(1), quarantined, names);
+        for (QuarantinedNode released : selected) {
+            Responses.await(running.releaseQuarantine(released.nodeId()), Responses.NO_RESPONSE);
+        }
+        return options.json() ? json("released", selected, names) : confirmation(selected);
+    }
+
+    private static List<QuarantinedNode> select(
+            String selector, List<QuarantinedNode> quarantined, Map<Integer, String> names) throws CommandFailure {
+        if (selector.equals("all")) {
+            return quarantined;
+        }
+        return List.of(quarantined.stream()
+                .filter(entry -> selector.equals(id(entry)) || selector.equals(names.get(entry.nodeId())))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure("Node " + Printable.of(selector)
+                        + " is not quarantined, or this node cannot reach it. Run \"quarantine\" for the list.")));
+    }
+
+    private static String confirmation(List<QuarantinedNode> released) {
+        return released.isEmpty()
+                ? NONE
+                : released.stream()
+                        .map(entry -> "Requested the release of node " + id(entry) + ".")
+                        .collect(Collectors.joining("\n"));
+    }
+
+    private static String table(List<QuarantinedNode> quarantined, Map<Integer, String> names) {
+        if (quarantined.isEmpty()) {
+            return NONE;
+        }
+        TextTable table = new TextTable("NODE", "NAME", "REASON", "REMAINING_S");
+        for (QuarantinedNode entry : quarantined) {
+            table.row(
+                    id(entry),
+                    names.getOrDefault(entry.nodeId(), "-"),
+                    reason(entry),
+                    (entry.remainingMillis() + 999) / 1000);
+        }
+        return table.toString();
+    }
+
+    private static String json(String member, List<QuarantinedNode> nodes, Map<Integer, String> names) {
+        List<JsonObject> entries = nodes.stream()
+                .map(entry -> new JsonObject()
+                        .withNode("node_id", entry.nodeId())
+                        .with("name", names.getOrDefault(entry.nodeId(), ""))
+                        .with("reason", reason(entry))
+                        .with("remaining_ms", entry.remainingMillis()))
+                .toList();
+        return new JsonObject().with(member, entries).text();
+    }
+
+    private static String id(QuarantinedNode entry) {
+        return Integer.toUnsignedString(entry.nodeId());
+    }
+
+    private static String reason(QuarantinedNode entry) {
+        return entry.reason().name().toLowerCase(Locale.ROOT);
+    }
+}
