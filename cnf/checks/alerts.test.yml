@@ -28,7 +28,35 @@ tests:
         values: "0x5 0+1x60"
       - series: 'carousel_maglev_address_dropped_total{instance="b",address="web",reason="no_backend"}'
         values: "0x30 0+5x35"
+      - series: 'carousel_fault{instance="b",kind="packet_loss",node="3",link="0"}'
+        values: "_x6 4x59"
+      - series: 'carousel_fault{instance="b",kind="relayed",node="1",peer="2"}'
+        values: "_x6 1x59"
+      - series: 'carousel_fault{instance="b",kind="quarantined",node="3"}'
+        values: "_x6 1x59"
     alert_rule_test:
+      - {eval_time: 70s, alertname: NodeFaulty}
+      - eval_time: 2m
+        alertname: NodeFaulty
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b, kind: packet_loss, node: "3", link: "0"}
+            exp_annotations:
+              summary: "Node 3, link 0: packet_loss"
+              description: "Its paths to 4 peers are affected. Run carousel doctor on b."
+      - eval_time: 2m
+        alertname: PathFaulty
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b, kind: relayed, node: "1", peer: "2"}
+            exp_annotations:
+              summary: "Nodes 1 and 2: relayed"
+              description: "Only this path is affected. Run carousel doctor on b."
+      - eval_time: 70s
+        alertname: NodeQuarantined
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b, kind: quarantined, node: "3"}
+            exp_annotations:
+              summary: "Node 3 is quarantined because it was flapping or slow"
+              description: "Run carousel doctor on b."
       - {eval_time: 40s, alertname: QuorumLost}
       - eval_time: 2m
         alertname: QuorumLost

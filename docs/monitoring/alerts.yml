@@ -46,6 +46,26 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot form a ring; check its firewall and network interface"
+      - alert: NodeFaulty
+        expr: carousel_fault{peer="",kind!~"quarantined|missing"} > 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }}{{ with $labels.link }}, link {{ . }}{{ end }}: {{ $labels.kind }}"
+          description: "{{ if gt $value 1.0 }}Its paths to {{ $value }} peers are affected. {{ end }}Run carousel doctor on {{ $labels.instance }}."
+      - alert: PathFaulty
+        expr: carousel_fault{peer!=""} > 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "Nodes {{ $labels.node }} and {{ $labels.peer }}{{ with $labels.link }}, link {{ . }}{{ end }}: {{ $labels.kind }}"
+          description: "Only this path is affected. Run carousel doctor on {{ $labels.instance }}."
+      - alert: NodeQuarantined
+        expr: carousel_fault{kind="quarantined"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} is quarantined because it was flapping or slow"
+          description: "Run carousel doctor on {{ $labels.instance }}."
   - name: applications
     rules:
       - alert: ApplicationFailing

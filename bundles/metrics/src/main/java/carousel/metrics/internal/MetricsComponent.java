@@ -50,7 +50,7 @@ public final class MetricsComponent {
             BundleContext bundle, Map<String, Object> properties, @Reference Cmap cmap, @Reference Node node) {
         MetricsSettings settings =
                 MetricsSettings.of(properties, problem -> LOG.error("etc/carousel.metrics.cfg: {}.", problem));
-        List<MultiCollector> collectors = collectors(cmap, () -> quorum, () -> votequorum);
+        List<MultiCollector> collectors = collectors(node, cmap, () -> quorum, () -> votequorum);
         exporters = HttpExporter.startAll(collectors, new ReadinessCheck(node, () -> quorum), settings);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
@@ -59,9 +59,10 @@ public final class MetricsComponent {
     }
 
     static List<MultiCollector> collectors(
-            Cmap cmap, Supplier<@Nullable Quorum> quorum, Supplier<@Nullable Votequorum> votequorum) {
+            Node node, Cmap cmap, Supplier<@Nullable Quorum> quorum, Supplier<@Nullable Votequorum> votequorum) {
         return List.of(
                 new MapCollector(cmap),
+                new DiagnosisCollector(node),
                 new QuorumCollector(quorum, votequorum),
                 new HaClusterCollector(cmap, quorum, votequorum));
     }

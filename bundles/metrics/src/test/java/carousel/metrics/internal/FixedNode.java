@@ -3,7 +3,14 @@ package carousel.metrics.internal;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.knet.ConnectivityView;
 import carousel.api.knet.KnetStatistics;
+import carousel.api.knet.NodeReport;
+import carousel.api.knet.PathReport;
+import carousel.api.knet.PathState;
+import carousel.api.knet.PeerKind;
+import carousel.api.knet.PeerReport;
+import carousel.api.knet.Route;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingId;
@@ -18,6 +25,21 @@ final class FixedNode implements Node {
     RingId ring = RingId.NONE;
     boolean synchronised;
     boolean stopped;
+    private ConnectivityView connectivity = ConnectivityView.NONE;
+
+    /** Returns a node that loses a quarter of its heartbeats on link 0 to node 2. */
+    static FixedNode withLossyLink() {
+        PathReport link = new PathReport(0, PathState.UP, 25, 200, 1397, false);
+        PeerReport peer = new PeerReport(2, PeerKind.CAROUSEL, Route.DIRECT, 0, 0, false, List.of(link));
+        FixedNode node = new FixedNode();
+        node.connectivity = new ConnectivityView(1, List.of(new NodeReport(1, 0, 0, 0, 0, 0, 0, List.of(peer))));
+        return node;
+    }
+
+    @Override
+    public CompletableFuture<ConnectivityView> connectivity() {
+        return CompletableFuture.completedFuture(connectivity);
+    }
 
     @Override
     public CompletableFuture<NodeStatus> status() {
@@ -43,6 +65,6 @@ final class FixedNode implements Node {
 
     @Override
     public CompletableFuture<ClusterConfiguration> configuration() {
-        throw new AssertionError("not asked for");
+        throw new AssertionError("unexpected call");
     }
 }

@@ -1,0 +1,126 @@
+package carousel.metrics.internal;
+
+import static carousel.metrics.internal.QuorumCollector.point;
+
+import carousel.api.diagnosis.Diagnosis;
+import carousel.api.diagnosis.Finding;
+import carousel.api.knet.NodeReport;
+import carousel.api.knet.PathReport;
+import carousel.api.knet.PathState;
+import carousel.api.knet.PeerReport;
+import carousel.api.node.Node;
+import carousel.api.totem.FailoverStatus;
+import carousel.api.totem.NodeFault;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Exports the faults that {@code carousel doctor} finds, and the counters of the failure detector. */
+final class DiagnosisCollector implements MultiCollector {
+    private final Node node;
+
+    DiagnosisCollector(Node node) {
+        this.node = node;
+    }
+
+    @Override
+    public MetricSnapshots collect() {
+        Diagnosis diagnosis = NodeQueries.await(Diagnosis.of(node), "diagnosis");
+        if (diagnosis == null) {
+            return MetricSnapshots.of();
+        }
+        FailoverStatus failover = diagnosis.failover();
+        return MetricSnapshots.of(
+                faults(diagnosis.findings()),
+                loss(diagnosis),
+                events(failover),
+                GaugeSnapshot.builder()
+                        .name("carousel_fast_failover")
+                        .help("1 if this ring uses fast failover, 0 if it uses Corosync's timing")
+                        .dataPoint(point(Labels.EMPTY, failover.mode() == FailoverStatus.Mode.FAST ? 1 : 0))
+                        .build(),
+                CounterSnapshot.builder()
+                        .name("carousel_token_retransmissions")
+                        .help("Tokens that this node retransmitted")
+                        .dataPoint(count(Labels.EMPTY, failover.tokenRetransmits()))
+                        .build());
+    }
+
+    /** The labels omit measured values and lists of peers, because a change of labels would restart an alert. */
+    private static GaugeSnapshot faults(List<Finding> findings) {
+        Map<Labels, Integer> paths = new HashMap<>();
+        for (Finding finding : findings) {
+            if (finding.kind().isFault()) {
+                List<Integer> peers = finding.peerNodeIds();
+                Labels labels = Labels.of(
+                        "kind",
+                        finding.kind().label(),
+                        "node",
+                        Integer.toUnsignedString(finding.nodeId()),
+                        "peer",
+                        peers.size() == 1 ? Integer.toUnsignedString(peers.get(0)) : "",
+                        "link",
+                        finding.linkNumber() == Finding.NO_LINK ? "" : String.valueOf(finding.linkNumber()));
+                paths.merge(labels, Math.max(1, peers.size()), Integer::sum);
+            }
+        }
+        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder()
+                .name("carousel_fault")
+                .help("A current fault; the value is the number of affected paths, or 1");
+        paths.forEach((labels, count) -> gauge.dataPoint(point(labels, count)));
+        return gauge.build();
+    }
+
+    private static GaugeSnapshot loss(Diagnosis diagnosis) {
+        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder()
+                .name("carousel_link_loss_ratio")
+                .help("Share of recent heartbeats that were lost on a working link");
+        List<PeerReport> peers = diagnosis.currentReports().stream()
+                .filter(report -> report.nodeId() == diagnosis.localNodeId())
+                .findFirst()
+                .map(NodeReport::peers)
+                .orElse(List.of());
+        for (PeerReport peer : peers) {
+            for (PathReport link : peer.links()) {
+                if (link.state() == PathState.UP) {
+                    gauge.dataPoint(GaugeDataPointSnapshot.builder()
+                            .labels(Labels.of(
+                                    "node",
+                                    Integer.toUnsignedString(peer.nodeId()),
+                                    "link",
+                                    String.valueOf(link.linkNumber())))
+                            .value(link.lossPercent() / 100.0)
+                            .build());
+                }
+            }
+        }
+        return gauge.build();
+    }
+
+    private static CounterSnapshot events(FailoverStatus failover) {
+        CounterSnapshot.Builder counter = CounterSnapshot.builder()
+                .name("carousel_failover_events")
+                .help("Decisions of the failure detector, by kind");
+        for (NodeFault.Kind kind : NodeFault.Kind.values()) {
+            counter.dataPoint(count(
+                    Labels.of("kind", kind.name().toLowerCase(Locale.ROOT)),
+                    failover.faultCounts().getOrDefault(kind, 0L)));
+        }
+        return counter.build();
+    }
+
+    private static CounterDataPointSnapshot count(Labels labels, long value) {
+        return CounterDataPointSnapshot.builder()
+                .labels(labels)
+                .value((double) value)
+                .build();
+    }
+}
