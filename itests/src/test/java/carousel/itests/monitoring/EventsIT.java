@@ -67,6 +67,7 @@ class EventsIT {
                 dns.lookup=false
                 dbus=unix:path=%s
                 command=%s
+                command.events=node, quorum, link, application
                 """.formatted(
                         OWN_PORT, socket, program));
         Deployment.drop(node, Path.of(System.getProperty("notify.jar")));

@@ -1,7 +1,9 @@
 package carousel.service.notify.internal;
 
+import carousel.api.diagnosis.Finding;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** A cluster event. Its wording matches {@code corosync-notifyd}, so that existing consumers keep working. */
 sealed interface ClusterEvent {
@@ -102,6 +104,41 @@ sealed interface ClusterEvent {
         public Map<String, Object> fields() {
             Map<String, Object> fields = ClusterEvent.super.fields();
             fields.put("application", application);
+            return fields;
+        }
+    }
+
+    /** A fault of a node or link was detected or has cleared. {@code corosync-notifyd} has no such event. */
+    record Fault(LocalNode local, Finding finding, boolean isCleared) implements ClusterEvent {
+        @Override
+        public EventType type() {
+            return EventType.FAULT;
+        }
+
+        @Override
+        public String state() {
+            return isCleared ? "cleared" : "detected";
+        }
+
+        @Override
+        public String line() {
+            return local + " fault " + state() + ": " + finding.message();
+        }
+
+        @Override
+        public Map<String, Object> fields() {
+            Map<String, Object> fields = ClusterEvent.super.fields();
+            fields.put("kind", finding.kind().label());
+            fields.put("node", Integer.toUnsignedLong(finding.nodeId()));
+            fields.put(
+                    "peers",
+                    finding.peerNodeIds().stream()
+                            .map(Integer::toUnsignedString)
+                            .collect(Collectors.joining(",")));
+            if (finding.linkNumber() != Finding.NO_LINK) {
+                fields.put("link", finding.linkNumber());
+            }
+            fields.put("evidence", finding.message());
             return fields;
         }
     }

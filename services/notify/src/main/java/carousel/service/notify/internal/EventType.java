@@ -7,7 +7,8 @@ enum EventType {
     NODE,
     QUORUM,
     LINK,
-    APPLICATION;
+    APPLICATION,
+    FAULT;
 
     /** Returns the name that is used in the settings and in the field {@code event}. */
     String label() {

@@ -8,6 +8,7 @@ import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -19,6 +20,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -51,6 +53,7 @@ public final class NotifyComponent {
     private record Subscription(String kind, Outbox outbox) {}
 
     private final NotifySettings settings;
+    private final Node node;
     private final Cmap cmap;
     private final Quorum quorum;
     private final EngineBoots engineBoots;
@@ -68,6 +71,7 @@ public final class NotifyComponent {
     // Guarded by this.
     private final List<Subscription> subscriptions = new ArrayList<>();
     private @Nullable ClusterWatch watch;
+    private @Nullable FaultWatch faultWatch;
     private boolean isClosed;
 
     /** Starts the receivers. The component is active only while a node is running. */
@@ -79,6 +83,7 @@ public final class NotifyComponent {
             @Reference Cmap cmap,
             @Reference Quorum quorum) {
         this.settings = NotifySettings.of(properties);
+        this.node = node;
         this.cmap = cmap;
         this.quorum = quorum;
         String state = context.getProperty("carousel.state");
@@ -112,15 +117,13 @@ public final class NotifyComponent {
                 settings.looksUpNames() ? HostNames::reverseLookup : UnaryOperator.identity(),
                 executor,
                 HostNames.DEFAULT_TIMEOUT);
-        watch = new ClusterWatch(
-                cmap,
-                quorum,
-                local,
-                names::of,
-                executor,
-                (event, time) -> all.stream()
-                        .filter(subscription -> settings.selects(subscription.kind(), event.type()))
-                        .forEach(subscription -> subscription.outbox().add(event, time)));
+        BiConsumer<ClusterEvent, Instant> listener = (event, time) -> all.stream()
+                .filter(subscription -> settings.selects(subscription.kind(), event.type()))
+                .forEach(subscription -> subscription.outbox().add(event, time));
+        watch = new ClusterWatch(cmap, quorum, local, names::of, executor, listener);
+        if (all.stream().anyMatch(subscription -> settings.selects(subscription.kind(), EventType.FAULT))) {
+            faultWatch = new FaultWatch(node, local, listener);
+        }
     }
 
     private void subscribeReceivers(LocalNode local) {
@@ -171,6 +174,9 @@ public final class NotifyComponent {
         isClosed = true;
         if (watch != null) {
             watch.close();
+        }
+        if (faultWatch != null) {
+            faultWatch.close();
         }
         executor.shutdown();
         subscriptions.forEach(subscription -> subscription.outbox().close());

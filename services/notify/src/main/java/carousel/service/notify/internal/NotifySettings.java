@@ -48,6 +48,9 @@ record NotifySettings(
 
     private static final List<String> RECEIVERS = List.of("log", "stdout", "snmp", "dbus", "webhook", "command");
 
+    /** The receivers that use the formats of {@code corosync-notifyd}, which have no fault events. */
+    private static final List<String> NOTIFYD_RECEIVERS = List.of("stdout", "snmp", "dbus");
+
     private static final List<String> KEYS = Stream.concat(
                     RECEIVERS.stream().map(receiver -> receiver + ".events"),
                     Stream.of(
@@ -113,7 +116,8 @@ record NotifySettings(
     boolean selects(String receiver, EventType type) {
         // COROSYNC-MIB has a trap for applications, but corosync-notifyd never sends it.
         return events.getOrDefault(receiver, Set.of()).contains(type)
-                && !(receiver.equals("snmp") && type == EventType.APPLICATION);
+                && !(receiver.equals("snmp") && type == EventType.APPLICATION)
+                && !(type == EventType.FAULT && NOTIFYD_RECEIVERS.contains(receiver));
     }
 
     private static Map<String, Set<EventType>> events(Map<String, String> values, List<String> problems) {

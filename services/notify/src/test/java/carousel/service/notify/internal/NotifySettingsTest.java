@@ -49,7 +49,8 @@ class NotifySettingsTest {
         assertEquals(List.of(EventType.LINK, EventType.APPLICATION), selected(settings, "webhook"));
         assertEquals(List.of(EventType.NODE, EventType.QUORUM), selected(settings, "command"));
         assertEquals(
-                List.of("command.events is ignored because it has \"qorum\", expected node, quorum, link, application"),
+                List.of("command.events is ignored because it has \"qorum\", expected node, quorum, link,"
+                        + " application, fault"),
                 settings.problems());
 
         NotifySettings defaults = NotifySettings.of(Map.of());
