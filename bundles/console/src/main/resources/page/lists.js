@@ -16,13 +16,17 @@ const reporting = view => view.nodes.filter(node => node.report);
 
 export const links = view => reporting(view).map(node => card(`From ${node.name}`, mayAct() && linkSwitches(node),
   node.report.links.length
-    ? table(['To', 'Link', 'State', 'Mean round trip', 'Loss, last 30 s', 'MTU', 'Address'], node.report.links.map(linkRow))
+    ? table(['To', 'Link', 'State', 'Mean round trip', 'Loss, last 30 s', 'MTU', 'Address'], node.report.links.map(link => linkRow(link, relayOf(view, node, link))))
     : h('p.muted', {}, 'No links to other nodes.')));
 
-const linkRow = link => [
+const relayOf = (view, node, link) => view.health.relays.find(({ from, to }) => from === node.id && to === link.peer);
+
+const linkRow = (link, relay) => [
   nameOf(link.peer),
   link.number,
-  h('span', {}, stateBadge(link.state), link.state === 'up' && link.active && h('span.tag', {}, 'in use')),
+  h('span', {}, stateBadge(link.state), relay
+    ? h('span.tag', {}, `relayed through ${nameOf(relay.via)}`)
+    : link.state === 'up' && link.active && h('span.tag', {}, 'in use')),
   link.state === 'up' ? millis(link.latencyMicros) : '–',
   link.lossPercent ? badge('warn', `${link.lossPercent} %`) : '0 %',
   link.mtuBytes,

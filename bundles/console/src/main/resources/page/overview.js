@@ -3,7 +3,7 @@ import { propose } from './dialogs.js';
 import { h } from './dom.js';
 import { badge, button, card, choice, count, muted, table } from './parts.js';
 import { curves, ring, stroke } from './pictures.js';
-import { linksOf, mayAct } from './state.js';
+import { linksOf, mayAct, nameOf } from './state.js';
 
 const LEVELS = { off: 'normal', on: 'debug', trace: 'trace' };
 const MAX_PIPS = 40;
@@ -11,19 +11,25 @@ const MAX_PIPS = 40;
 /** Tone, headline and the rest. */
 export function verdict(view) {
   const members = view.nodes.filter(node => node.member).map(node => node.id);
-  const missing = view.nodes.filter(node => !node.member).map(node => node.name);
+  const missing = view.nodes.filter(node => !node.member && !isQuarantined(view, node)).map(node => node.name);
   const down = linksOf(view).filter(link => !link.isUp && link.ends.every(id => members.includes(id))).length;
   const troubles = [
     missing.length && `Missing: ${missing.join(', ')}.`,
     down && `${count(down, 'link')} down between members.`,
+    view.health.quarantined.length && `Quarantined: ${view.health.quarantined.map(nameOf).join(', ')}.`,
+    view.health.relays.length && 'Some traffic is relayed.',
     !view.settled && 'A new ring is forming.',
   ].filter(Boolean);
   const words = [`${members.length} of ${count(view.nodes.length, 'node')} in the ring.`, ...troubles].join(' ');
   if (!view.votes.quorate) return ['bad', 'No quorum', words];
-  return [troubles.length ? 'warn' : 'good', view.votes.basis === 'NO_PROVIDER' ? 'Running' : 'Quorate', words];
+  return [troubles.length || view.health.faults.length ? 'warn' : 'good', view.votes.basis === 'NO_PROVIDER' ? 'Running' : 'Quorate', words];
 }
 
+const isQuarantined = (view, node) => view.health.quarantined.includes(node.id);
+
 export const overview = view => [
+  view.health.faults.length > 0 && card('Faults', null,
+    view.health.faults.map(({ message, advice }) => h('p', {}, badge('warn', [message, h('br'), muted(advice)])))),
   h('div.pair', {},
     card(`Ring ${view.ring}`, h('ul.legend', {}, stroke('link.good', 'link up'), stroke('link.bad', 'link down')), ring(view)),
     card('Quorum', null, tally(view.votes), h('h3', {}, 'If one more node fails'), forecasts(view))),
@@ -58,7 +64,7 @@ function nodeRow(view, node) {
   const known = [
     [node.name, node.id === view.self && h('span.tag', {}, 'this node')],
     node.id >>> 0,
-    node.member ? badge('good', 'member') : badge('bad', 'missing'),
+    isQuarantined(view, node) ? badge('warn', 'quarantined') : node.member ? badge('good', 'member') : badge('bad', 'missing'),
     view.votes.members[node.id],
   ];
   if (!node.report) return [...known, node.member && muted(node.console ? 'no report' : 'no console'), null, null];

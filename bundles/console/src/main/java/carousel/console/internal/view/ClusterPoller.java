@@ -1,6 +1,7 @@
 package carousel.console.internal.view;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.diagnosis.Diagnosis;
 import carousel.api.node.NodeStatus;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsolePeers;
@@ -113,7 +114,8 @@ public final class ClusterPoller implements AutoCloseable {
                 Votes.of(services, configuration.quorum()),
                 Blocking.result(services.cpg().groups()),
                 peers.nodes(),
-                reports));
+                reports,
+                Health.of(Blocking.result(Diagnosis.of(services.node())))));
     }
 
     /** Handles a poll from a node that has a page open. */

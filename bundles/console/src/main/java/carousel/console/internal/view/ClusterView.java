@@ -27,7 +27,8 @@ public record ClusterView(
         Votes votes,
         List<ListedNode> nodes,
         List<Group> groups,
-        int groupCount) {
+        int groupCount,
+        Health health) {
     private static final int MAX_GROUPS = 200;
     private static final int MAX_MEMBERS = 32;
 
@@ -54,7 +55,8 @@ public record ClusterView(
             Votes votes,
             SortedMap<GroupName, List<GroupMember>> groups,
             Set<Integer> consoles,
-            Map<Integer, NodeReport> reports) {
+            Map<Integer, NodeReport> reports,
+            Health health) {
         List<ListedNode> nodes = new ArrayList<>();
         names(status)
                 .forEach((id, name) -> nodes.add(
@@ -76,7 +78,8 @@ public record ClusterView(
                 votes,
                 nodes,
                 shown,
-                groups.size());
+                groups.size(),
+                health);
     }
 
     /** Escapes NUL bytes, because C clients often include the terminator in a group name. */

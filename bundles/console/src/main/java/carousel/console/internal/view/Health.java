@@ -1,0 +1,39 @@
+package carousel.console.internal.view;
+
+import carousel.api.diagnosis.Diagnosis;
+import carousel.api.knet.Route;
+import carousel.api.totem.QuarantinedNode;
+import java.util.List;
+
+/**
+ * The part of the serving node's diagnosis that the page shows.
+ *
+ * @param faults the most urgent faults
+ * @param quarantined the ids of the quarantined nodes
+ */
+record Health(List<Fault> faults, List<Relay> relays, List<Integer> quarantined) {
+    private static final int MAX_FAULTS = 20;
+
+    record Fault(String message, String advice) {}
+
+    /** Node {@code from} sends its packets for node {@code to} through node {@code via}. */
+    record Relay(int from, int to, int via) {}
+
+    static Health of(Diagnosis diagnosis) {
+        return new Health(
+                diagnosis.findings().stream()
+                        .filter(finding -> finding.kind().isFault())
+                        .limit(MAX_FAULTS)
+                        .map(finding ->
+                                new Fault(finding.message(), finding.kind().advice()))
+                        .toList(),
+                diagnosis.currentReports().stream()
+                        .flatMap(report -> report.peers().stream()
+                                .filter(peer -> peer.route() == Route.RELAYED)
+                                .map(peer -> new Relay(report.nodeId(), peer.nodeId(), peer.relayNodeId())))
+                        .toList(),
+                diagnosis.failover().quarantined().stream()
+                        .map(QuarantinedNode::nodeId)
+                        .toList());
+    }
+}
