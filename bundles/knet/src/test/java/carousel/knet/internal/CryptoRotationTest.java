@@ -160,9 +160,9 @@ class CryptoRotationTest {
     void keepsTheSlotIfAllProvidersRejectTheSettings() {
         start(1, null, new TestCrypto("nss", true));
         Knet knet = nodes.get(0).handle;
-        String sentence = assertThrows(IllegalArgumentException.class, () -> knet.setCrypto(2, SECOND))
+        String message = assertThrows(IllegalArgumentException.class, () -> knet.setCrypto(2, SECOND))
                 .getMessage();
-        assertEquals("Crypto model nss rejected openssl aes256/sha256: Cipher aes256 is not offered.", sentence);
+        assertEquals("Crypto model nss rejected openssl aes256/sha256: Cipher aes256 is not offered.", message);
         assertThrows(IllegalArgumentException.class, () -> knet.useCrypto(2));
     }
 

@@ -158,11 +158,11 @@ class LinkChangesTest {
         pair(2);
         LinkSettings before = TestNode.link(1, 2, 0, "udp", 1);
         LinkSettings moved = new LinkSettings(0, "udp", before.local(), TestNode.address(2, 5), 1, 750, 1500, 2048, 2);
-        String sentence = assertThrows(IllegalArgumentException.class, () -> a.handle.updateLink(2, moved))
+        String message = assertThrows(IllegalArgumentException.class, () -> a.handle.updateLink(2, moved))
                 .getMessage();
         assertEquals(
                 "The transport and addresses of link 0 to host 2 cannot be changed. Remove the link and add it again.",
-                sentence);
+                message);
         assertThrows(IllegalArgumentException.class, () -> a.handle.updateLink(2, TestNode.link(1, 2, 0, "sctp", 1)));
         assertEquals(
                 "Host 2 has no link 6.",

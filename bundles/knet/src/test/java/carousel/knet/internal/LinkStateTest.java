@@ -139,7 +139,7 @@ class LinkStateTest {
         clock.runMillis(300);
         assertFalse(node.status(2, 0).connected());
         clock.runMillis(10_000);
-        assertEquals(1, network.reconnections, "the transport is told once");
+        assertEquals(1, network.reconnections, "the transport reconnects once");
     }
 
     @Test

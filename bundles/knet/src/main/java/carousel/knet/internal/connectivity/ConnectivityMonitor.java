@@ -149,14 +149,12 @@ public final class ConnectivityMonitor implements Connectivity {
     }
 
     /** Stores a valid report. */
-    public void reportReceived(Host host, ByteBuffer packet, int at, int length, boolean isRelayed) {
+    public void reportReceived(Host host, ByteBuffer packet, int at, int length) {
         boolean hasRestarted =
                 reports.store(host, Report.sender(packet, at), Report.entries(packet, at, length), loop.nanoTime());
         if (hasRestarted) {
             reporter.forget(host);
-            if (isRelayed) {
-                host.restarted(); // the first pings of the new process, which reveal a restart, were not relayed
-            }
+            host.restarted(); // the first pings of the new process, which would have revealed it, were lost
         }
         hasNews = true;
         wake();

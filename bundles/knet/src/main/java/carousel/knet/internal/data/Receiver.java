@@ -302,7 +302,7 @@ public final class Receiver {
         } else if (!dropIfMalformed(
                 type == Header.TYPE_REPORT ? Report.validate(packet, at, length) : PacketCheck.BAD_TYPE, source)) {
             link.counters.ping.received(length);
-            monitor.reportReceived(link.host, packet, at, length, false);
+            monitor.reportReceived(link.host, packet, at, length);
         }
     }
 
@@ -326,7 +326,7 @@ public final class Receiver {
         countRelayed(link, packet, at, length);
         switch (Header.type(packet, inner)) {
             case Header.TYPE_DATA -> acceptData(origin, packet, inner, innerLength, source);
-            case Header.TYPE_REPORT -> monitor.reportReceived(origin, packet, inner, innerLength, true);
+            case Header.TYPE_REPORT -> monitor.reportReceived(origin, packet, inner, innerLength);
             case Header.TYPE_PONG -> monitor.relayedPongReceived(origin, link.host, Ping.nanoTime(packet, inner));
             default -> {
                 applyPing(origin, packet, inner);

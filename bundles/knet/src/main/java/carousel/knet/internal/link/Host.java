@@ -343,6 +343,7 @@ public final class Host {
     public void restarted() {
         resetWindow(0);
         hasSentData = false;
+        lastTimedSequence = 0;
         for (Link link : links) {
             if (link != null) {
                 link.peerRestarted();

@@ -24,8 +24,8 @@ class MeasurementTest {
         mesh.drop =
                 packet -> (packet.to() == 5 && !fault.equals("mute")) || (packet.from() == 5 && !fault.equals("deaf"));
         mesh.runStalled(4000);
-        assertEquals(4000, mesh.node(1).unansweredMillis(5), 100);
-        assertEquals(4000, mesh.node(5).unansweredMillis(1), 100);
+        assertEquals(4000, (double) mesh.node(1).unansweredMillis(5), 100);
+        assertEquals(4000, (double) mesh.node(5).unansweredMillis(1), 100);
         assertEquals(0, mesh.node(1).unansweredMillis(2));
         Connectivity connectivity = mesh.node(2).connectivity;
         assertEquals(3850, connectivity.reportedUnansweredNanos(1, 5) / 1e6, 150);
@@ -68,11 +68,11 @@ class MeasurementTest {
         mesh.node(1).pause(2000);
         mesh.run(2500);
         assertEquals(3000, connectivity.unansweredWallNanos(3) / 1e6, 100);
-        assertEquals(900, mesh.node(1).unansweredMillis(3), 100);
+        assertEquals(900, (double) mesh.node(1).unansweredMillis(3), 100);
         assertEquals(500_000_000L, connectivity.sinceOwnPauseNanos());
         NodeReport report = mesh.node(2).connectivity.view().reports().get(1);
         assertEquals(1, report.pauseCount());
-        assertEquals(1900, report.lastPauseMillis(), 100);
+        assertEquals(1900, (double) report.lastPauseMillis(), 100);
     }
 
     @Test
@@ -100,7 +100,7 @@ class MeasurementTest {
         mesh.delayMillis = packet -> packet.touches(5) ? 1500 + random.nextInt(1500) : 0;
         mesh.runStalled(40_000);
         assertEquals(4500, mesh.node(1).connectivity.roundTripNanos(5) / 1e6, 1500);
-        assertEquals(4500, mesh.node(1).unansweredMillis(5), 1600);
+        assertEquals(4500, (double) mesh.node(1).unansweredMillis(5), 1600);
         mesh.delayMillis = packet -> 0;
         mesh.runStalled(7000);
         assertTrue(mesh.node(1).connectivity.roundTripNanos(5) < 1_000_000);

@@ -19,6 +19,7 @@ import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.Ping;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -60,8 +61,8 @@ class ReportingTest {
                 .filter(sent -> sent.from().equals(VirtualNetwork.address(1, 0, false)))
                 .map(sent -> Header.type(ByteBuffer.wrap(sent.bytes()), 0))
                 .toList();
-        assertEquals(4 * 12, types.stream().filter(t -> t == Header.TYPE_REPORT).count(), 4);
-        assertEquals(4 * 43, types.stream().filter(t -> t == Header.TYPE_PING).count(), 4);
+        assertEquals(4 * 12, Collections.frequency(types, Header.TYPE_REPORT), 4);
+        assertEquals(4 * 43, Collections.frequency(types, Header.TYPE_PING), 4);
     }
 
     @Test

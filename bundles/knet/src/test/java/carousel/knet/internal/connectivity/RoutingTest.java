@@ -117,6 +117,23 @@ class RoutingTest {
     }
 
     @Test
+    void detectsARestartWhoseFirstPingsAreLost() {
+        Mesh mesh = Mesh.started(3, 1);
+        for (int i = 0; i < 10; i++) {
+            assertTrue(mesh.delivers(3, 1, 100));
+        }
+        mesh.run(1500);
+        mesh.node(3).knet.close();
+        mesh.drop = packet -> packet.isBetween(1, 3);
+        mesh.start(KnetSettings.defaults(3), Mesh.ENABLED);
+        mesh.run(10);
+        assertTrue(mesh.delivers(3, 2, 100));
+        mesh.drop = packet -> false;
+        mesh.runStalled(1000);
+        assertTrue(mesh.delivers(3, 1, 100));
+    }
+
+    @Test
     void doesNotRelayToANodeWhoseLinksAreDisabled() {
         Mesh mesh = Mesh.started(3, 1);
         mesh.node(1).knet.setLinkEnabled(3, 0, false);
