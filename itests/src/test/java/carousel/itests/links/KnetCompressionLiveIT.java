@@ -36,7 +36,7 @@ class KnetCompressionLiveIT {
     }
 
     @AfterAll
-    static void endLoop() {
+    static void stopLoop() {
         if (loop != null) {
             loop.close();
         }
@@ -61,7 +61,7 @@ class KnetCompressionLiveIT {
                 .withCompression(new CompressionSettings(ourModel, THRESHOLD, LEVEL));
         pair.startLibknet();
         if (libknetModel != null) {
-            pair.libknet.ask("compress " + libknetModel + " " + THRESHOLD + " " + LEVEL);
+            pair.libknet.command("compress " + libknetModel + " " + THRESHOLD + " " + LEVEL);
         }
         pair.startOurs();
         pair.awaitUp();

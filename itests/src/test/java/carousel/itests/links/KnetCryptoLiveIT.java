@@ -47,7 +47,7 @@ class KnetCryptoLiveIT {
     }
 
     @AfterAll
-    static void endLoop() {
+    static void stopLoop() {
         if (loop != null) {
             loop.close();
         }
@@ -144,7 +144,7 @@ class KnetCryptoLiveIT {
         Runnable fillLibknet =
                 () -> pair.libknet.crypto(slot, "nss", settings.cipher(), settings.hash(), settings.key());
         Runnable useOurs = () -> pair.ours.change(knet -> knet.useCrypto(slot));
-        Runnable useLibknet = () -> pair.libknet.ask("use " + slot);
+        Runnable useLibknet = () -> pair.libknet.command("use " + slot);
         List<Runnable> steps = oursFirst
                 ? List.of(fillOurs, fillLibknet, useOurs, useLibknet)
                 : List.of(fillLibknet, fillOurs, useLibknet, useOurs);
@@ -182,7 +182,7 @@ class KnetCryptoLiveIT {
     private static void checkNotHeard(KnetPair pair, DropReason reason) throws InterruptedException {
         Await.until(
                 "packets are refused",
-                KnetPair.PATIENCE,
+                KnetPair.TIMEOUT,
                 () -> pair.ours.statistics().dropped(reason) >= 5);
         assertFalse(pair.ours.status(KnetPair.LIBKNET, 0).connected());
         assertFalse(pair.libknet.status(KnetPair.OURS, 0).is("connected"));
@@ -214,7 +214,7 @@ class KnetCryptoLiveIT {
                 libknet.get("rx_pmtu_bytes") * ours.pathMtu().rxPackets());
         assertTrue(ours.pathMtu().txPackets() > 0 && libknet.get("tx_pmtu_packets") > 0);
         // compare both sides while no packet is in flight
-        Await.until("pings and pongs agree", KnetPair.PATIENCE, () -> {
+        Await.until("pings and pongs agree", KnetPair.TIMEOUT, () -> {
             LinkStatistics here = pair.ours.status(KnetPair.LIBKNET, 0).statistics();
             Values there = pair.libknet.status(KnetPair.OURS, 0);
             return here.ping().txPackets() == there.get("rx_ping_packets")
@@ -229,7 +229,7 @@ class KnetCryptoLiveIT {
                 pair.libknet.statistics().get("tx_crypt_byte_overhead"));
         Await.until(
                 "sealed packets agree",
-                KnetPair.PATIENCE,
+                KnetPair.TIMEOUT,
                 () -> pair.ours.statistics().rxCryptPackets()
                         == pair.libknet.statistics().get("tx_crypt_packets"));
     }

@@ -42,12 +42,12 @@ final class KnetFlow {
 
     /** Starts a stream from libknet to Carousel. */
     static KnetFlow ofLibknet(KnetPair pair) {
-        pair.libknet.ask("flow 0 " + INTERVAL_MICROS + " " + BYTES + " 0");
+        pair.libknet.command("flow 0 " + INTERVAL_MICROS + " " + BYTES + " 0");
         return new KnetFlow(
                 "libknet's",
-                () -> Long.parseLong(pair.libknet.ask("flow position")),
+                () -> Long.parseLong(pair.libknet.command("flow position")),
                 pair.ours::take,
-                () -> pair.libknet.ask("flow stop"));
+                () -> pair.libknet.command("flow stop"));
     }
 
     /** Waits until new messages have been arriving for a while, and checks that none of them is lost. */
@@ -62,7 +62,7 @@ final class KnetFlow {
     void end(long completeFrom) throws InterruptedException {
         stop.run();
         long end = position.get();
-        Await.until("end of " + name + " messages", KnetPair.PATIENCE, () -> {
+        Await.until("end of " + name + " messages", KnetPair.TIMEOUT, () -> {
             takeMore();
             return missing(completeFrom, end).isEmpty() || ++quietTurns > QUIET_TURNS;
         });
@@ -74,7 +74,7 @@ final class KnetFlow {
     }
 
     private void awaitNewest(long number) throws InterruptedException {
-        Await.until(name + " message " + number, KnetPair.PATIENCE, () -> {
+        Await.until(name + " message " + number, KnetPair.TIMEOUT, () -> {
             takeMore();
             return newest >= number;
         });

@@ -34,7 +34,7 @@ class KnetLinksLiveIT {
     }
 
     @AfterAll
-    static void endLoop() {
+    static void stopLoop() {
         if (loop != null) {
             loop.close();
         }
@@ -77,7 +77,7 @@ class KnetLinksLiveIT {
         int[] cuts = {LINKS - 1, LINKS - 2};
         for (int link : cuts) {
             enable(pair, link, false);
-            Await.until("link " + link + " is down", KnetPair.PATIENCE, () -> isDown(pair, link));
+            Await.until("link " + link + " is down", KnetPair.TIMEOUT, () -> isDown(pair, link));
             ours.checkNothingIsLostFromNowOn(inOrder);
             libknet.checkNothingIsLostFromNowOn(inOrder);
         }
@@ -95,7 +95,7 @@ class KnetLinksLiveIT {
 
     private static void enable(KnetPair pair, int link, boolean enabled) {
         if (link == LINKS - 1) {
-            pair.libknet.ask("enable " + KnetPair.OURS + " " + link + " " + (enabled ? 1 : 0));
+            pair.libknet.command("enable " + KnetPair.OURS + " " + link + " " + (enabled ? 1 : 0));
         } else {
             pair.ours.change(knet -> knet.setLinkEnabled(KnetPair.LIBKNET, link, enabled));
         }
@@ -112,7 +112,7 @@ class KnetLinksLiveIT {
         pair.links = 2;
         pair.start().awaitUp();
         // a host's links are in use a moment after they are up
-        Await.until("both prefer link 1", KnetPair.PATIENCE, () -> {
+        Await.until("both prefer link 1", KnetPair.TIMEOUT, () -> {
             pair.checkOursToLibknet(KnetMessages.noise(0, 1, 5, 5));
             pair.checkLibknetToOurs(KnetMessages.noise(0, 1, 5, 5));
             return pair.libknet.status(KnetPair.OURS, 1).get("rx_data_packets") > 0 && received(pair, 1) > 0;
@@ -126,8 +126,8 @@ class KnetLinksLiveIT {
 
         pair.ours.change(
                 knet -> knet.updateLink(KnetPair.LIBKNET, pair.ourLink(0).withPriority(200)));
-        pair.libknet.ask("priority " + KnetPair.OURS + " 0 200");
-        Await.until("libknet prefers the other link", KnetPair.PATIENCE, () -> {
+        pair.libknet.command("priority " + KnetPair.OURS + " 0 200");
+        Await.until("libknet prefers the other link", KnetPair.TIMEOUT, () -> {
             pair.checkLibknetToOurs(KnetMessages.noise(0, 1, 5, 5));
             return received(pair, 0) > 0;
         });
@@ -182,15 +182,15 @@ class KnetLinksLiveIT {
         KnetPair pair = pair();
         pair.libknetDynamic = true;
         pair.startLibknet();
-        pair.libknet.ask("access 1");
+        pair.libknet.command("access 1");
         pair.startOurs();
         Await.until(
                 "pings are sent",
-                KnetPair.PATIENCE,
+                KnetPair.TIMEOUT,
                 () -> pair.ours.status(KnetPair.LIBKNET, 0).enabled());
         String address = pair.address(KnetPair.OURS, 0).getAddress().getHostAddress();
         assertFalse(pair.libknet.status(KnetPair.OURS, 0).is("dynconnected"));
-        pair.libknet.ask("acl " + KnetPair.OURS + " 0 accept address " + address + " " + address);
+        pair.libknet.command("acl " + KnetPair.OURS + " 0 accept address " + address + " " + address);
         pair.awaitUp();
         pair.checkOursToLibknet(KnetMessages.noise(0, 50, 1, 3000));
     }
@@ -202,7 +202,7 @@ class KnetLinksLiveIT {
         pair.start();
         Await.until(
                 "packets are refused",
-                KnetPair.PATIENCE,
+                KnetPair.TIMEOUT,
                 () -> pair.ours.statistics().dropped(DropReason.NOT_ALLOWED) >= 2);
         assertFalse(pair.ours.status(KnetPair.LIBKNET, 0).dynamicConnected());
 

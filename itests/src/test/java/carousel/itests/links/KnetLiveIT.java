@@ -1,9 +1,21 @@
 package carousel.itests.links;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.api.knet.ConnectivitySettings;
+import carousel.api.knet.PeerKind;
+import carousel.api.knet.PeerReport;
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Essential;
+import carousel.knet.internal.wire.Closing;
+import carousel.knet.internal.wire.Ping;
+import carousel.knet.internal.wire.Relay;
+import carousel.knet.internal.wire.Report;
 import carousel.loop.internal.NodeEventLoop;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -34,7 +46,7 @@ class KnetLiveIT {
     }
 
     @AfterAll
-    static void endLoop() {
+    static void stopLoop() {
         if (loop != null) {
             loop.close();
         }
@@ -76,5 +88,45 @@ class KnetLiveIT {
             pair.checkOursToLibknet(KnetMessages.noise(0, batch, 5, 40).from(first));
             pair.checkLibknetToOurs(KnetMessages.noise(0, batch, 5, 40).from(first));
         }
+    }
+
+    /** A daemon can receive these packets just after it has replaced a Carousel node (knet-connectivity 1). */
+    @Test
+    void libknetAnswersProbesAndSilentlyIgnoresCarouselsOwnPacketTypes() throws Exception {
+        start(false);
+        pair.awaitDataMtu(LOOPBACK_DATA_MTU);
+        pair.libknet.log();
+        pair.ours.change(knet -> {
+            knet.connectivity().configure(new ConnectivitySettings(true, 3000, 0, 0));
+            knet.connectivity().probeAll();
+        });
+        ByteBuffer relay = ByteBuffer.allocate(Relay.HEADER_BYTES + Ping.LENGTH);
+        Relay.put(relay, 0, KnetPair.OURS, KnetPair.LIBKNET);
+        Ping.put(relay, Relay.HEADER_BYTES, 3, 0, 0, 0, true);
+        ByteBuffer report = ByteBuffer.allocate(Report.MAX_BYTES);
+        Report.begin(report, KnetPair.OURS, new Report.Sender(0, 0, 0, 0, 0, 0, 0, ByteBuffer.allocate(8)));
+        ByteBuffer closing = ByteBuffer.allocate(Closing.LENGTH);
+        Closing.put(closing, 0, KnetPair.OURS, 0);
+        try (DatagramChannel channel = DatagramChannel.open()) {
+            channel.bind(new InetSocketAddress(pair.address(KnetPair.OURS, 0).getAddress(), 0));
+            for (ByteBuffer packet : List.of(relay, report.flip(), closing)) {
+                channel.send(packet, pair.address(KnetPair.LIBKNET, 0));
+            }
+        }
+
+        long pongs = pongCount();
+        Await.until("libknet answers the marked pings", KnetPair.TIMEOUT, () -> pongCount() >= pongs + 3);
+        pair.checkOursToLibknet(KnetMessages.noise(0, 3, 100, 100));
+        assertEquals(List.of(), pair.libknet.log());
+        pair.ours.change(knet -> {
+            PeerReport peer =
+                    knet.connectivity().view().reports().get(0).peers().get(0);
+            assertEquals(PeerKind.COROSYNC, peer.kind());
+            assertEquals(LOOPBACK_DATA_MTU, knet.dataMtuBytes());
+        });
+    }
+
+    private long pongCount() {
+        return pair.ours.status(KnetPair.LIBKNET, 0).statistics().pong().rxPackets();
     }
 }

@@ -40,7 +40,7 @@ class KnetNamespaceLiveIT {
     }
 
     @AfterAll
-    static void endLoop() throws Exception {
+    static void stopLoop() throws Exception {
         if (loop != null) {
             loop.close();
         }
@@ -106,12 +106,12 @@ class KnetNamespaceLiveIT {
         ours.checkNothingIsLostFromNowOn(true);
         int best = LINKS - 1;
         namespaces.cut(best);
-        Await.until("the link is down on both sides", KnetPair.PATIENCE, () -> !pair.isConnected(best));
+        Await.until("the link is down on both sides", KnetPair.TIMEOUT, () -> !pair.isConnected(best));
         ours.checkNothingIsLostFromNowOn(true);
         libknet.checkNothingIsLostFromNowOn(true);
         Await.until(
                 "the next best is in use",
-                KnetPair.PATIENCE,
+                KnetPair.TIMEOUT,
                 () -> pair.ours.status(KnetPair.LIBKNET, best - 1).active());
         namespaces.heal(best);
         pair.awaitUp();
@@ -119,7 +119,7 @@ class KnetNamespaceLiveIT {
         libknet.checkNothingIsLostFromNowOn(false);
         Await.until(
                 "the best is in use again",
-                KnetPair.PATIENCE,
+                KnetPair.TIMEOUT,
                 () -> pair.ours.status(KnetPair.LIBKNET, best).active());
         ours.end(ours.position());
         libknet.end(libknet.position());

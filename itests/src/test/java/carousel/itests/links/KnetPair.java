@@ -30,7 +30,7 @@ import java.util.concurrent.Future;
 final class KnetPair implements AutoCloseable {
     static final int OURS = 1;
     static final int LIBKNET = 2;
-    static final Duration PATIENCE = Duration.ofSeconds(15);
+    static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     static final long PING_INTERVAL_MILLIS = 200;
     static final long PING_TIMEOUT_MILLIS = 600;
@@ -89,10 +89,10 @@ final class KnetPair implements AutoCloseable {
         CryptoSettings crypto = settings.crypto();
         if (crypto != null) {
             libknet.crypto(1, libknetModel, crypto.cipher(), crypto.hash(), crypto.key());
-            libknet.ask("use 1");
-            libknet.ask("clear refuse");
+            libknet.command("use 1");
+            libknet.command("clear refuse");
         }
-        libknet.ask("host " + OURS + " " + policyNumber());
+        libknet.command("host " + OURS + " " + policyNumber());
         for (int link = 0; link < links; link++) {
             addLibknetLink(link);
         }
@@ -109,10 +109,10 @@ final class KnetPair implements AutoCloseable {
 
     void addLibknetLink(int link) {
         InetSocketAddress remote = relay == null ? address(OURS, link) : relay.towards(OURS);
-        libknet.ask("link " + OURS + " " + link + " " + words(address(LIBKNET, link)) + " "
-                + (libknetDynamic ? "dynamic 0" : words(remote)) + " "
+        libknet.command("link " + OURS + " " + link + " " + arguments(address(LIBKNET, link)) + " "
+                + (libknetDynamic ? "dynamic 0" : arguments(remote)) + " "
                 + priority(link) + " " + PING_INTERVAL_MILLIS + " " + PING_TIMEOUT_MILLIS + " " + PONG_COUNT);
-        libknet.ask("enable " + OURS + " " + link + " 1");
+        libknet.command("enable " + OURS + " " + link + " 1");
     }
 
     void startOurs() {
@@ -167,7 +167,7 @@ final class KnetPair implements AutoCloseable {
         return 20_000 + FIRST_OCTET * 50 + octet * 24 % 40;
     }
 
-    static String words(InetSocketAddress address) {
+    static String arguments(InetSocketAddress address) {
         return address.getAddress().getHostAddress() + " " + address.getPort();
     }
 
@@ -175,7 +175,7 @@ final class KnetPair implements AutoCloseable {
     void awaitUp() throws InterruptedException {
         for (int link = 0; link < links; link++) {
             int number = link;
-            Await.until("link " + link + " is up", PATIENCE, () -> isUp(number));
+            Await.until("link " + link + " is up", TIMEOUT, () -> isUp(number));
         }
     }
 
@@ -207,7 +207,7 @@ final class KnetPair implements AutoCloseable {
             int number = link;
             long pings = libknet.status(OURS, link).get("rx_ping_packets");
             long pongs = libknet.status(OURS, link).get("rx_pong_packets");
-            Await.until("pings on link " + link, PATIENCE, () -> {
+            Await.until("pings on link " + link, TIMEOUT, () -> {
                 LibknetPeer.Values status = libknet.status(OURS, number);
                 return status.get("rx_ping_packets") >= pings + 2 && status.get("rx_pong_packets") >= pongs + 2;
             });
@@ -218,7 +218,7 @@ final class KnetPair implements AutoCloseable {
     void awaitDataMtu(int expectedBytes) throws InterruptedException {
         Await.until(
                 "data MTU is " + expectedBytes,
-                PATIENCE,
+                TIMEOUT,
                 () -> ours.dataMtuBytes() == expectedBytes && libknet.dataMtuBytes() == expectedBytes);
     }
 
@@ -245,7 +245,7 @@ final class KnetPair implements AutoCloseable {
     private static void await(String what, int count, Count counted) throws InterruptedException {
         int[] last = {0};
         try {
-            Await.until(count + " " + what, PATIENCE, () -> (last[0] = counted.get()) >= count);
+            Await.until(count + " " + what, TIMEOUT, () -> (last[0] = counted.get()) >= count);
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + ", but " + last[0], e);
         }

@@ -73,7 +73,7 @@ final class LibknetPeer implements AutoCloseable {
     }
 
     /** Sends one command and returns the text after "ok". Throws an exception for an error response. */
-    synchronized String ask(String command) {
+    synchronized String command(String command) {
         try {
             commands.write(command + "\n");
             commands.flush();
@@ -95,8 +95,8 @@ final class LibknetPeer implements AutoCloseable {
         return answer.substring(2).strip();
     }
 
-    private synchronized List<String> askLines(String command) {
-        int count = Integer.parseInt(ask(command));
+    private synchronized List<String> commandLines(String command) {
+        int count = Integer.parseInt(command(command));
         List<String> lines = new ArrayList<>(count);
         try {
             for (int i = 0; i < count; i++) {
@@ -109,39 +109,39 @@ final class LibknetPeer implements AutoCloseable {
     }
 
     void crypto(int slot, String model, String cipher, String hash, byte[] key) {
-        ask("crypto " + slot + " " + model + " " + cipher + " " + hash + " "
+        command("crypto " + slot + " " + model + " " + cipher + " " + hash + " "
                 + HexFormat.of().formatHex(key));
     }
 
     void send(KnetMessages messages) {
-        ask("send " + messages.arguments());
+        command("send " + messages.arguments());
     }
 
     int received() {
-        return Integer.parseInt(ask("count"));
+        return Integer.parseInt(command("count"));
     }
 
     /** Returns the messages received since the last call. */
     List<Received> take() {
-        return askLines("take").stream().map(Received::parse).toList();
+        return commandLines("take").stream().map(Received::parse).toList();
     }
 
     /** libknet's own log since the last call. */
     List<String> log() {
-        return askLines("log");
+        return commandLines("log");
     }
 
     int dataMtuBytes() {
-        return Integer.parseInt(ask("mtu"));
+        return Integer.parseInt(command("mtu"));
     }
 
     /** Status and counters of a link. */
     Values status(int hostId, int link) {
-        return new Values(ask("status " + hostId + " " + link));
+        return new Values(command("status " + hostId + " " + link));
     }
 
     Values statistics() {
-        return new Values(ask("stats"));
+        return new Values(command("stats"));
     }
 
     boolean isAlive() {
