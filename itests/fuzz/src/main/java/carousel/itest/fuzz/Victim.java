@@ -1,12 +1,14 @@
 package carousel.itest.fuzz;
 
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
+import carousel.api.knet.NodeReport;
 import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportSettings;
@@ -54,7 +56,7 @@ final class Victim implements KnetListener, AutoCloseable {
 
     private static final Providers PROVIDERS = new Providers();
 
-    private record Counts(long drops, long controls, long data) {}
+    private record Counts(long drops, long controls, long data, long forwarded) {}
 
     private final VirtualClock clock = new VirtualClock();
     private final VirtualLoop loop = new VirtualLoop(clock);
@@ -85,6 +87,7 @@ final class Victim implements KnetListener, AutoCloseable {
         KnetSettings settings =
                 KnetSettings.defaults(ID).withPathMtu(30_000, 1500).withAccessLists(false);
         knet = (KnetHandle) component.open(settings, loop, this);
+        knet.connectivity().configure(new ConnectivitySettings(true, 3000, 0, 0));
         for (int i = 0; i < slots.size(); i++) {
             knet.setCrypto(i + 1, slots.get(i));
         }
@@ -148,6 +151,9 @@ final class Victim implements KnetListener, AutoCloseable {
         Violation.unless(
                 knet.reassemblyMemoryBytes() <= MOST_REASSEMBLY_BYTES,
                 "incomplete messages hold " + knet.reassemblyMemoryBytes() + " bytes");
+        for (NodeReport report : knet.connectivity().view().reports()) {
+            Violation.unless(report.peers().size() <= HOSTS, "reports on unknown nodes are kept");
+        }
         Violation.unless(isConnected(HONEST), "the link to the honest peer went down");
         int pongsBefore = honestPongs;
         feed(HONEST, 0, sealed.apply(ping(honestSequence)));
@@ -184,7 +190,7 @@ final class Victim implements KnetListener, AutoCloseable {
         }
     }
 
-    /** Returns whether the packet was kept without being delivered. */
+    /** Returns whether the packet was kept without being delivered or relayed. */
     private boolean inject(int host, int link, byte[] packet) {
         Counts before = counted == null ? count() : counted;
         int deliveredBefore = delivered.size();
@@ -202,7 +208,7 @@ final class Victim implements KnetListener, AutoCloseable {
                 isControl || isRefused || isData,
                 "one packet counts as " + drops + " drops, " + controls + " control packets, " + data
                         + " data packets, " + deliveries + " deliveries");
-        return isData && drops + deliveries == 0;
+        return isData && drops + deliveries == 0 && after.forwarded() == before.forwarded();
     }
 
     /** Packets so far; a message that is given up was not one packet. */
@@ -215,13 +221,15 @@ final class Victim implements KnetListener, AutoCloseable {
         }
         long controls = 0;
         long data = 0;
+        long forwarded = 0;
         for (LinkStatus link : knet.links()) {
             controls += link.statistics().ping().rxPackets()
                     + link.statistics().pong().rxPackets()
                     + link.statistics().pathMtu().rxPackets();
             data += link.statistics().data().rxPackets();
+            forwarded += link.statistics().data().txPackets();
         }
-        return new Counts(drops, controls, data);
+        return new Counts(drops, controls, data, forwarded);
     }
 
     private void run(long millis) {
