@@ -36,6 +36,9 @@ final class VotingMember implements ServiceContext {
                 if (method.getName().equals("configuration")) {
                     return configuration();
                 }
+                if (method.getName().equals("reportQuorum")) {
+                    return null; // the ring counts one vote per node, while these votes are random
+                }
                 throw new UnsupportedOperationException(method.getName());
             });
     private ClusterConfiguration configuration;
