@@ -6,6 +6,7 @@ import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
 import carousel.api.service.GroupService;
+import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
@@ -31,6 +32,7 @@ final class QuorumService implements GroupService {
     private volatile QuorumState state = QuorumState.UNDECIDED;
     private MembershipChange membership = new MembershipChange(RingId.NONE, List.of(), List.of(), List.of());
     private boolean provided = true;
+    private @Nullable NodeControl node;
     private @Nullable Sender group;
     /** Null unless the provider is {@code corosync_ykd}. */
     private @Nullable Ykd ykd;
@@ -64,7 +66,7 @@ final class QuorumService implements GroupService {
 
     // ---- on the loop
 
-    /** Publishes the provider's quorum decision for a ring. */
+    /** Reports the provider's quorum decision for a ring to the listeners, and to the ring's failure detection. */
     void decided(boolean quorate, RingId ring, List<Integer> members) {
         if (quorate && !state.quorate()) {
             LOG.info(Priority.NOTICE, "This node is within the primary component and will provide service.");
@@ -79,6 +81,9 @@ final class QuorumService implements GroupService {
                 members.size(),
                 members.stream().map(Integer::toUnsignedString).collect(Collectors.joining(" ")));
         publish(new QuorumState(provided, quorate, ring, members));
+        if (node != null) {
+            node.reportQuorum(quorate);
+        }
     }
 
     private void publish(QuorumState next) {
@@ -122,6 +127,7 @@ final class QuorumService implements GroupService {
 
     @Override
     public void attach(ServiceContext context) {
+        node = context.control();
         QuorumConfiguration.Provider provider =
                 context.control().configuration().quorum().provider();
         provided = provider != QuorumConfiguration.Provider.NONE;
@@ -139,6 +145,7 @@ final class QuorumService implements GroupService {
 
     @Override
     public void detach() {
+        node = null;
         ykd = null;
         group = null;
         synchronized (listeners) {

@@ -50,6 +50,16 @@ class QuorumServiceTest {
     }
 
     @Test
+    void reportsEachDecisionToTheNode() {
+        VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
+        List<Boolean> reported = cluster.node(1).reportedQuorum;
+        reported.clear();
+        cluster.kill(3);
+        cluster.kill(2);
+        assertEquals(List.of(true, false), reported);
+    }
+
+    @Test
     void reportsRejoinedNodeAsLeftAndJoined() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
         cluster.node(1).quorum.addListener(listener);
@@ -77,6 +87,7 @@ class QuorumServiceTest {
         VoteCluster.Node node = cluster.start(1);
         cluster.ring(List.of(1));
         assertEquals(new QuorumState(false, true, node.ringId(), List.of(1)), node.quorum.state());
+        assertEquals(List.of(), node.reportedQuorum);
     }
 
     @Test

@@ -247,6 +247,7 @@ final class VoteCluster {
         final VotequorumService votequorum = new VotequorumService(
                 loopCalls, listeners, quorum::decided, keys, node -> new TrackingFile(state, Runnable::run));
         final VotequorumCalls calls = new VotequorumCalls(loopCalls, votequorum, listeners);
+        final List<Boolean> reportedQuorum = new ArrayList<>();
         List<Integer> members = List.of();
         private List<Integer> transitional = List.of();
         private @Nullable Ring ring;
@@ -258,6 +259,11 @@ final class VoteCluster {
             super(id, null, VoteCluster.this.loop);
             configuration = settings.configuration(id);
             keys.bind(map);
+        }
+
+        @Override
+        public void reportQuorum(boolean quorate) {
+            reportedQuorum.add(quorate);
         }
 
         RingId ringId() {
