@@ -126,8 +126,12 @@ final class NodeAnalysis {
                 latest.put(fault.nodeId(), fault);
             }
         }
-        latest.forEach((id, fault) ->
-                add(Kind.EVICTED, id, "left the ring " + fault.ageMillis() / 1000 + " s ago: " + fault.evidence()));
+        latest.forEach((id, fault) -> findings.add(new Finding(
+                Kind.EVICTED,
+                id,
+                List.of(),
+                Finding.NO_LINK,
+                fault.ageMillis() / 1000 + " s ago: " + fault.evidence())));
     }
 
     private void addMixedRing() {

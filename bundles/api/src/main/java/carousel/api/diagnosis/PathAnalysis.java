@@ -73,7 +73,7 @@ final class PathAnalysis {
                 .anyMatch(link -> link.state() == PathState.UP || link.state() == PathState.RECEIVE_ONLY);
         if (!receives && peer.keyMismatch()) {
             add(Kind.KEY_MISMATCH, Finding.NO_LINK, path, 0);
-        } else if (!receives && !isRelayed && !isSendOnly(path, Finding.NO_LINK)) {
+        } else if (!receives && !isRelayed && !reverseIs(PathState.RECEIVE_ONLY, path, Finding.NO_LINK)) {
             add(Kind.UNREACHABLE, Finding.NO_LINK, path, 0);
         } else {
             peer.links().forEach(link -> examine(path, link));
@@ -82,9 +82,10 @@ final class PathAnalysis {
 
     private void examine(Path path, PathReport link) {
         int number = link.linkNumber();
-        if (link.state() == PathState.RECEIVE_ONLY) {
+        if (link.state() == PathState.RECEIVE_ONLY && !reverseIs(PathState.UP, path, number)) {
+            // If the other end gets responses, this report is from the moment when the link recovered.
             add(Kind.ONE_WAY, number, path, 0);
-        } else if (link.state() == PathState.SILENT && !isSendOnly(path, number)) {
+        } else if (link.state() == PathState.SILENT && !reverseIs(PathState.RECEIVE_ONLY, path, number)) {
             add(Kind.LINK_DOWN, number, path, 0);
         } else if (link.state() == PathState.UP) {
             if (link.lossPercent() >= MIN_LOSS_PERCENT) {
@@ -101,12 +102,12 @@ final class PathAnalysis {
         }
     }
 
-    /** Returns whether the other end reports a one-way link, which explains why this end receives nothing on it. */
-    private boolean isSendOnly(Path path, int linkNumber) {
+    /** Returns whether the other end reports this state for a link, or for any link with {@link Finding#NO_LINK}. */
+    private boolean reverseIs(PathState state, Path path, int linkNumber) {
         PeerReport reverse = observations.get(new Path(path.to(), path.from()));
         return reverse != null
                 && reverse.links().stream()
-                        .anyMatch(link -> link.state() == PathState.RECEIVE_ONLY
+                        .anyMatch(link -> link.state() == state
                                 && (linkNumber == Finding.NO_LINK || link.linkNumber() == linkNumber));
     }
 

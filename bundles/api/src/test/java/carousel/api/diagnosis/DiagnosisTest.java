@@ -141,6 +141,12 @@ class DiagnosisTest {
     }
 
     @Test
+    void ignoresAOneWayReportThatTheOtherEndContradicts() {
+        sees(4, peer(2, 0, false, RECEIVE_ONLY));
+        assertMessages();
+    }
+
+    @Test
     void namesANodeThatCannotReceive() {
         leaves(3, false, RECEIVE_ONLY);
         assertMessages(
@@ -192,11 +198,11 @@ class DiagnosisTest {
         reporters.put(2, peers -> new NodeReport(2, 0, 7, 42, 3, 900, 5000, peers));
         reporters.put(3, peers -> new NodeReport(3, 0, 7, 42, 1, 900, 3_600_000, peers));
         faults.add(new NodeFault(1, 5, NodeFault.Kind.UNRESPONSIVE, "Long ago.", 3_600_000));
-        faults.add(new NodeFault(2, 4, NodeFault.Kind.UNRESPONSIVE, "It was silent.", 20_000));
+        faults.add(new NodeFault(2, 4, NodeFault.Kind.UNRESPONSIVE, "Node 4 was silent.", 20_000));
         legacyMembers = List.of(5);
         assertMessages(
                 "Node 2 (n2) was not scheduled for 900 ms, 5 s ago. Pauses since it started: 3.",
-                "Node 4 (n4) left the ring 20 s ago: It was silent.",
+                "20 s ago: Node 4 was silent.",
                 "Failover uses Corosync's timing because of node 5.");
         assertFalse(findings().stream().anyMatch(finding -> finding.kind().isFault()));
     }
