@@ -90,7 +90,7 @@ final class DatagramIntake {
         }
         MessageType type = Header.type(datagram, at);
         pauseDetection.received(type);
-        if (pauseDetection.isFlushing()) {
+        if (pauseDetection.isFlushing() || states.failover().isExcluded(senderNodeId)) {
             return;
         }
         context.statistics.count(counterFor(type));

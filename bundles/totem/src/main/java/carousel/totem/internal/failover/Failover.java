@@ -31,6 +31,7 @@ public final class Failover {
     private final PathQuality quality;
     private final Quarantine quarantine;
     private final QuarantinedPeers quarantinedPeers;
+    private final LegacyQuarantine legacyQuarantine;
     private final Readmission readmission;
     private final LoopTimer timer;
 
@@ -51,9 +52,6 @@ public final class Failover {
     /** Since when the checks have run on time. */
     private long steadySinceNanos;
 
-    /** Until when an administrator's release overrides slow paths. */
-    private long pardonedUntilNanos;
-
     private RingNote published = RingNote.NONE;
 
     public Failover(RingContext context, RingStates states) {
@@ -64,11 +62,11 @@ public final class Failover {
         detector = new FailureDetector(context, peers);
         quality = new PathQuality(context, peers);
         quarantine = new Quarantine(context, peers, faults);
-        quarantinedPeers = new QuarantinedPeers(context, peers, faults);
+        quarantinedPeers = new QuarantinedPeers(peers, faults);
+        legacyQuarantine = new LegacyQuarantine(context, peers);
         readmission = new Readmission(context, peers);
         timer = context.newTimer(this::check);
         tokenSentNanos = context.loop.nanoTime();
-        pardonedUntilNanos = tokenSentNanos;
     }
 
     public void configure(FailoverSettings settings) {
@@ -78,6 +76,7 @@ public final class Failover {
             timer.cancel();
             isFast = false;
             quality.reset();
+            legacyQuarantine.clear();
             quarantine.release("adaptive failure detection was disabled");
         }
         scheduleCheck();
@@ -140,6 +139,7 @@ public final class Failover {
         checkedNanos = nowNanos;
         // Keeps scheduleCheck() from starting over when this check changes the ring state.
         timer.start(timing().checkNanos());
+        peers.refresh();
         boolean wasPaused = elapsedNanos > timing().checkNanos() + timing().steadyNanos();
         if (wasPaused) {
             steadySinceNanos = nowNanos;
@@ -147,11 +147,13 @@ public final class Failover {
             quality.update(elapsedNanos);
         }
         isFast = legacyMembers().isEmpty();
-        quarantinedPeers.update();
+        quarantinedPeers.requestedReleases().toList().forEach(this::releaseByAdministrator);
+        legacyQuarantine.update(wasPaused ? 0 : elapsedNanos, hasMajority());
+        quarantinedPeers.update(legacyQuarantine.excluded());
         updateQuarantine(elapsedNanos > timing().tokenNanos() / 2);
         updateMembership(nowNanos);
         publish();
-        if (isStalled() || quarantine.isActive() || quality.isBadNow()) {
+        if (isStalled() || quarantine.isActive() || quality.isBadNow() || legacyQuarantine.isBusy()) {
             probePaths();
         } else if (!published.isDegraded() && areMembersResponsive()) {
             timer.cancel();
@@ -177,10 +179,8 @@ public final class Failover {
         if (quarantine.isActive()) {
             quality.reset();
             quarantine.update(wasPaused);
-            if (quarantinedPeers.isOwnReleaseRequested()) {
-                release(context.nodeId);
-            }
-        } else if (peers.isQuarantineEnabled() && checkedNanos - pardonedUntilNanos >= 0 && quality.isAtFault()) {
+
+        } else if (peers.isQuarantineEnabled() && !quarantine.holdDown().isOverridden() && quality.isAtFault()) {
             if (context.members.size() > 1) {
                 states.gathering().sendLeave();
             }
@@ -206,6 +206,7 @@ public final class Failover {
             return;
         }
         NodeSet failed = quarantine.isActive() ? new NodeSet() : detector.quarantined(candidates);
+        failed.addAll(peers.select(candidates, id -> isExcluded(id) && !context.members.contains(id)));
         if (failed.isEmpty() && isFast && isStalled() && steadyNanos >= timing().steadyNanos()) {
             failed = detector.failed(candidates, isTokenOverdue());
         }
@@ -229,17 +230,22 @@ public final class Failover {
         return isStalled() && checkedNanos - tokenSentNanos >= timing().idleNanos() + timing().evictionNanos();
     }
 
+    private boolean hasMajority() {
+        return !isQuorumDenied && peers.isMajorityWithSelf(peers.select(context.members, peers::isResponsive));
+    }
+
     private void publish() {
         RingNote note = new RingNote(
                 isFast,
                 isTokenOverdue(),
-                !isQuorumDenied && peers.isMajorityWithSelf(peers.select(context.members, peers::isResponsive)),
+                hasMajority(),
                 quality.isDegraded(),
                 context.installedRingId.sequence(),
                 peers.settings().evictionMillis(),
-                quarantine.reason(),
-                quarantine.remainingSeconds(),
-                quarantinedPeers.releases());
+                quarantine.holdDown().reason(),
+                quarantine.holdDown().remainingSeconds(),
+                quarantinedPeers.releases(),
+                legacyQuarantine.accusations());
         ByteBuffer bytes = note.encode();
         if (!bytes.equals(published.encode())) {
             peers.links().publish(bytes);
@@ -259,7 +265,7 @@ public final class Failover {
         isQuorumDenied = false;
         isFast = legacyMembers().isEmpty();
         readmission.installed();
-        NodeSet silent = peers.select(lost, id -> !context.members.contains(id) && !peers.isResponsive(id));
+        NodeSet silent = peers.select(lost, id -> !context.members.contains(id) && peers.isSilent(id));
         if (!peers.isMajority(lost)) {
             silent.toList().forEach(this::evicted);
         } else if (!quarantine.isActive()) {
@@ -283,11 +289,20 @@ public final class Failover {
                 Kind.UNRESPONSIVE,
                 "was removed from the ring: it has not responded for " + silence(nodeId)
                         + (observers.isEmpty() ? "" : ", as confirmed by " + FaultLog.nodes(observers)));
-        readmission.evicted(nodeId);
+        if (peers.isLegacy(nodeId)) {
+            legacyQuarantine.evicted(nodeId);
+        } else {
+            readmission.evicted(nodeId);
+        }
     }
 
     private String silence(int nodeId) {
         return FaultLog.seconds(peers.links().unansweredNanos(nodeId));
+    }
+
+    /** Returns whether all datagrams of a node must be ignored. */
+    public boolean isExcluded(int nodeId) {
+        return legacyQuarantine.isExcluded(nodeId);
     }
 
     /** Returns whether a node that is not a candidate may become one. */
@@ -307,8 +322,7 @@ public final class Failover {
     /** Returns whether a join may be processed. A quarantined node ignores other rings unless they need it. */
     public boolean admitsJoin(int sender, boolean isCandidate, NodeSet proc, NodeSet failed) {
         if (!quarantine.isActive()) {
-            return isCandidate || admits(sender);
-        }
+            return isCandidate || (!isBusyEvicting(proc, failed) && admits(sender)); }
         if (sender == context.nodeId || (isCandidate && context.members.containsAll(proc))) {
             return context.members.containsAll(proc);
         }
@@ -316,11 +330,21 @@ public final class Failover {
         if (quarantine.isNeededFor(proposed)) {
             quarantine.release("the other nodes need its vote for quorum");
             publish();
-            return true;
+            // A daemon does not wait for this node. It merges afterwards, so that the failed nodes do not return as
+            // candidates.
+            return proc.contains(context.nodeId);
         }
         // Another member of this node's minority is merging with a ring that this node must not join.
         mustWithdraw |= isCandidate;
         return false;
+    }
+
+    /**
+     * Returns whether a join comes from another ring that is removing members without knowing of this node (U-6). A
+     * response would list those members as candidates again, and both sides would then wait for them.
+     */
+    private boolean isBusyEvicting(NodeSet proc, NodeSet failed) {
+        return isEnabled() && !failed.isEmpty() && !proc.contains(context.nodeId) && !peers.isMajority(context.members);
     }
 
     /** Returns the quarantined nodes that turn these candidates into a majority, or none if that is not needed. */
@@ -328,9 +352,27 @@ public final class Failover {
         if (!isEnabled() || quarantine.isActive() || peers.isMajority(candidates)) {
             return new NodeSet();
         }
-        NodeSet invited = peers.select(id -> peers.note(id).isQuarantined() && peers.isReachable(id));
+        NodeSet invited =
+                peers.select(id -> (peers.note(id).isQuarantined() || isExcluded(id)) && peers.isReachable(id));
         invited.addAll(candidates);
-        return peers.isMajority(invited) ? invited : new NodeSet();
+        if (!peers.isMajority(invited)) {
+            return new NodeSet();
+        }
+        legacyQuarantine.clear();
+        return invited;
+    }
+
+    /**
+     * Returns the part of a non-member's failed list that this node adopts (U-6). A minority trusts a proposal that would
+     * give it a majority. Otherwise it would have to wait for the failed nodes itself.
+     */
+    public NodeSet failuresToAdopt(NodeSet proc, NodeSet failed) {
+        boolean isTrusted = isEnabled()
+                && !failed.isEmpty()
+                && proc.contains(context.nodeId)
+                && !peers.isMajority(context.members)
+                && peers.isMajorityWithSelf(peers.select(proc, id -> !failed.contains(id)));
+        return peers.select(failed, id -> isTrusted && !context.members.contains(id));
     }
 
     /** Takes note of the quorum service's decision for the installed ring. */
@@ -351,10 +393,17 @@ public final class Failover {
         if (!quarantine.isActive()) {
             return false;
         }
-        pardonedUntilNanos = context.loop.nanoTime() + timing().memoryNanos();
-        quarantine.release("an administrator released it");
+        quarantine.releaseByAdministrator();
         publish();
         return true;
+    }
+
+    private void releaseByAdministrator(int nodeId) {
+        if (nodeId == context.nodeId) {
+            quarantine.releaseByAdministrator();
+        } else {
+            legacyQuarantine.release(nodeId);
+        }
     }
 
     public FailoverStatus status() {
@@ -363,10 +412,12 @@ public final class Failover {
         Mode mode = isEnabled() ? adaptiveMode : Mode.COROSYNC;
         long corosyncMillis = context.settings.tokenMillis() + context.settings.consensusMillis();
         List<QuarantinedNode> quarantined = new ArrayList<>(isEnabled() ? quarantinedPeers.list() : List.of());
-        Reason reason = quarantine.reason();
+        Reason reason = quarantine.holdDown().reason();
         if (reason != null) {
             quarantined.add(new QuarantinedNode(
-                    context.nodeId, reason, TimeUnit.SECONDS.toMillis(quarantine.remainingSeconds())));
+                    context.nodeId,
+                    reason,
+                    TimeUnit.SECONDS.toMillis(quarantine.holdDown().remainingSeconds())));
             quarantined.sort(Comparator.comparingInt(QuarantinedNode::nodeId));
         }
         return new FailoverStatus(

@@ -29,6 +29,7 @@ final class FailureDetector {
         // A side that may be quorate takes longer, so that the other side has given up its quorum by then.
         boolean isMinority = peers.isMajority(peers.select(context.members, suspects::contains));
         boolean mayEvict = isMinority
+                || suspects.allMatch(id -> !context.members.contains(id))
                 || (isTokenOverdue
                         && observers.allMatch(id -> peers.note(id).isTokenOverdue())
                         && suspects.allMatch(id ->

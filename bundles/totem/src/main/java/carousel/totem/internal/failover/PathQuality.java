@@ -1,9 +1,7 @@
 package carousel.totem.internal.failover;
 
-import carousel.api.knet.Connectivity;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Detects that this node delays the ring without being evicted (Q-2). It adds up the time during which its paths to a
@@ -93,10 +91,7 @@ final class PathQuality {
             return "its paths to the majority were interrupted repeatedly, for more than " + FaultLog.seconds(badNanos)
                     + " in total";
         }
-        Connectivity links = peers.links();
         return "its paths to " + FaultLog.nodes(slow) + " delay the ring (to node "
-                + Integer.toUnsignedString(slow.get(0))
-                + ": round trip " + TimeUnit.NANOSECONDS.toMillis(links.roundTripNanos(slow.get(0))) + " ms, "
-                + links.lossPercent(slow.get(0)) + " % of probes lost)";
+                + Integer.toUnsignedString(slow.get(0)) + ": " + peers.describePath(slow.get(0)) + ")";
     }
 }

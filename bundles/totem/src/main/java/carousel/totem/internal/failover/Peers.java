@@ -5,6 +5,7 @@ import carousel.api.knet.Route;
 import carousel.api.totem.FailoverSettings;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /** Interprets the link layer's measurements of the other nodes, and counts their votes. */
@@ -12,13 +13,15 @@ final class Peers {
     /** The share of lost round trips that fast retransmission can no longer hide; about 45 % in each direction. */
     private static final int MAX_LOSS_PERCENT = 70;
 
-    /** The limit for a node with Corosync's timing, which stalls the ring for each token that it loses. */
+    /** The limit in a cluster with a legacy node, which stalls the ring whenever its token is lost. */
     private static final int MAX_LEGACY_LOSS_PERCENT = 30;
 
     private final RingContext context;
     private final NodeSet configured = new NodeSet();
     private FailoverSettings settings = FailoverSettings.OFF;
     private FailoverTiming timing = FailoverTiming.of(settings);
+
+    private boolean hasLegacyPeer;
 
     Peers(RingContext context) {
         this.context = context;
@@ -29,6 +32,11 @@ final class Peers {
         timing = FailoverTiming.of(next);
         configured.clear();
         next.votes().keySet().forEach(configured::add);
+    }
+
+    /** Updates what depends on all peers. Call it before each evaluation. */
+    void refresh() {
+        hasLegacyPeer = !select(id -> isLegacy(id) && isReachable(id)).isEmpty();
     }
 
     FailoverSettings settings() {
@@ -78,6 +86,11 @@ final class Peers {
         return links().unansweredNanos(nodeId) < timing.responsiveNanos();
     }
 
+    /** Returns whether the node has not responded for longer than it takes to detect that a process has exited. */
+    boolean isSilent(int nodeId) {
+        return links().unansweredNanos(nodeId) >= 2 * timing.responsiveNanos();
+    }
+
     /** Returns whether the node responds to probes at all, however slow its path is. */
     boolean isReachable(int nodeId) {
         return links().route(nodeId) != Route.NONE
@@ -86,7 +99,7 @@ final class Peers {
 
     /** Returns whether the path to a reachable node is so slow or lossy that it would delay the ring. */
     boolean isSlow(int nodeId) {
-        int maxLossPercent = isLegacy(nodeId) ? MAX_LEGACY_LOSS_PERCENT : MAX_LOSS_PERCENT;
+        int maxLossPercent = hasLegacyPeer ? MAX_LEGACY_LOSS_PERCENT : MAX_LOSS_PERCENT;
         return isReachable(nodeId)
                 && (links().roundTripNanos(nodeId) > timing.slowNanos()
                         || links().lossPercent(nodeId) >= maxLossPercent);
@@ -94,6 +107,14 @@ final class Peers {
 
     boolean isHealthy(int nodeId) {
         return isReachable(nodeId) && isResponsive(nodeId) && !isSlow(nodeId);
+    }
+
+    String describePath(int nodeId) {
+        if (!isReachable(nodeId)) {
+            return "no response for " + FaultLog.seconds(links().unansweredNanos(nodeId));
+        }
+        return "round trip " + TimeUnit.NANOSECONDS.toMillis(links().roundTripNanos(nodeId)) + " ms, "
+                + links().lossPercent(nodeId) + " % of probes lost";
     }
 
     boolean isMajority(NodeSet nodes) {

@@ -4,88 +4,58 @@ import carousel.api.totem.NodeFault.Kind;
 import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * This node's own quarantine (Q rules). The unstable node enforces it, so the other nodes need no agreement about it,
  * and it also protects a ring of Corosync daemons.
  */
 final class Quarantine {
-    private static final int MAX_DOUBLINGS = 5;
-
     private final RingContext context;
     private final Peers peers;
     private final FaultLog faults;
+    private final HoldDown holdDown;
 
-    private @Nullable Reason reason;
-
-    /** Separations from the majority, each within the memory time of the previous separation or release. */
-    private int failures;
-
-    private long lastFailureNanos;
-    private long healthySinceNanos;
+    /** When the other nodes were last known not to need this node. */
     private long dispensableAtNanos;
 
     Quarantine(RingContext context, Peers peers, FaultLog faults) {
         this.context = context;
         this.peers = peers;
         this.faults = faults;
+        holdDown = new HoldDown(context, peers);
     }
 
-    @Nullable
-    Reason reason() {
-        return reason;
+    HoldDown holdDown() {
+        return holdDown;
     }
 
     boolean isActive() {
-        return reason != null;
+        return holdDown.isActive();
     }
 
     /** Counts a separation from the majority, and enters quarantine if it is not the first. */
     void separated() {
-        countFailure();
-        if (failures > 1 && !peers.isMajority(context.members)) {
+        int failures = holdDown.countFailure();
+        if (failures > 1 && !peers.isMajority(context.members) && peers.isQuarantineEnabled()) {
             enter(Reason.FLAPPING, "it lost contact with the majority " + failures + " times in quick succession");
         }
     }
 
     /** Enters quarantine because this node's paths delay the ring. */
     void degraded(Reason why, String evidence) {
-        countFailure();
-        failures = Math.max(failures, 2);
+        holdDown.countFailure();
         enter(why, evidence);
     }
 
-    private void countFailure() {
-        long nowNanos = context.loop.nanoTime();
-        failures = nowNanos - lastFailureNanos > peers.timing().memoryNanos() ? 1 : failures + 1;
-        lastFailureNanos = nowNanos;
-    }
-
     private void enter(Reason why, String evidence) {
-        if (!peers.isQuarantineEnabled()) {
-            return;
-        }
-        reason = why;
-        healthySinceNanos = context.loop.nanoTime();
-        dispensableAtNanos = healthySinceNanos;
+        holdDown.start(why);
+        dispensableAtNanos = context.loop.nanoTime();
         context.network.confineTo(context.members);
         faults.add(
                 context.nodeId,
                 Kind.QUARANTINED,
                 "is quarantined: " + evidence + ". It rejoins when its links have been healthy for "
-                        + FaultLog.seconds(holdDownNanos()));
-    }
-
-    private long holdDownNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(peers.settings().quarantineMillis())
-                << Math.min(failures - 2, MAX_DOUBLINGS);
-    }
-
-    int remainingSeconds() {
-        long nanos = isActive() ? holdDownNanos() - (context.loop.nanoTime() - healthySinceNanos) : 0;
-        return (int) Math.max(0, Math.ceil(nanos / 1e9));
+                        + holdDown.remainingSeconds() + " s");
     }
 
     /**
@@ -97,7 +67,7 @@ final class Quarantine {
     void update(boolean wasPaused) {
         long nowNanos = context.loop.nanoTime();
         if (wasPaused || !peers.isMajorityWithSelf(peers.select(peers::isHealthy))) {
-            healthySinceNanos = nowNanos;
+            holdDown.restart();
         }
         NodeSet outside = peers.select(id -> !context.members.contains(id) && peers.isReachable(id));
         if (!mayBeNeededBy(outside)) {
@@ -109,8 +79,8 @@ final class Quarantine {
                 : peers.timing().graceNanos();
         if (!peers.isQuarantineEnabled()) {
             release("quarantine was disabled");
-        } else if (nowNanos - healthySinceNanos >= holdDownNanos()) {
-            release("its links have been healthy for " + FaultLog.seconds(holdDownNanos()));
+        } else if (holdDown.remainingSeconds() == 0) {
+            release("its links have been healthy for " + FaultLog.seconds(holdDown.durationNanos()));
         } else if (nowNanos - dispensableAtNanos >= graceNanos) {
             release("no quorate ring is reachable without it");
         }
@@ -138,9 +108,16 @@ final class Quarantine {
 
     /** Ends the quarantine. Does nothing if there is none. */
     void release(String why) {
+        end(false, why);
+    }
+
+    void releaseByAdministrator() {
+        end(true, "an administrator released it");
+    }
+
+    private void end(boolean byAdministrator, String why) {
         if (isActive()) {
-            reason = null;
-            lastFailureNanos = context.loop.nanoTime();
+            holdDown.end(byAdministrator);
             context.network.confineTo(null);
             faults.add(context.nodeId, Kind.RELEASED, "left quarantine: " + why);
         }

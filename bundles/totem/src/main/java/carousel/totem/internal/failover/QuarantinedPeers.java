@@ -4,59 +4,64 @@ import carousel.api.totem.NodeFault.Kind;
 import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.totem.internal.NodeSet;
-import carousel.totem.internal.RingContext;
+import carousel.totem.internal.failover.LegacyQuarantine.Accusation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Tracks the quarantine of other nodes, and passes an administrator's releases to and from them. */
+/** Lists and logs the quarantine of other nodes, and exchanges an administrator's releases with the peers. */
 final class QuarantinedPeers {
-    private final RingContext context;
     private final Peers peers;
     private final FaultLog faults;
-    private final Map<Integer, QuarantinedNode> quarantined = new TreeMap<>();
     private final NodeSet releases = new NodeSet();
+    private Map<Integer, QuarantinedNode> quarantined = Map.of();
 
-    QuarantinedPeers(RingContext context, Peers peers, FaultLog faults) {
-        this.context = context;
+    QuarantinedPeers(Peers peers, FaultLog faults) {
         this.peers = peers;
         this.faults = faults;
     }
 
-    /** Reads the peers' notes and logs the changes. */
-    void update() {
-        NodeSet current = peers.select(id -> peers.note(id).isQuarantined()
-                && peers.links().noteAgeNanos(id) < peers.timing().memoryNanos());
-        for (int nodeId : List.copyOf(quarantined.keySet())) {
-            if (!current.contains(nodeId)) {
-                quarantined.remove(nodeId);
+    /** Combines the peers' own notes with the excluded legacy nodes, and logs the changes. */
+    void update(List<Accusation> excluded) {
+        Map<Integer, QuarantinedNode> current = new TreeMap<>();
+        for (int nodeId : peers.select(
+                        id -> peers.links().noteAgeNanos(id) < peers.timing().memoryNanos())
+                .toList()) {
+            RingNote note = peers.note(nodeId);
+            Reason reason = note.quarantine();
+            if (reason != null) {
+                current.put(
+                        nodeId,
+                        new QuarantinedNode(nodeId, reason, TimeUnit.SECONDS.toMillis(note.remainingSeconds())));
+            }
+        }
+        excluded.forEach(node ->
+                current.put(node.nodeId(), new QuarantinedNode(node.nodeId(), node.reason(), node.remainingMillis())));
+        for (int nodeId : quarantined.keySet()) {
+            if (!current.containsKey(nodeId)) {
                 releases.remove(nodeId);
                 if (!peers.note(nodeId).isQuarantined()) {
                     faults.add(nodeId, Kind.RELEASED, "left quarantine");
                 }
             }
         }
-        current.toList().forEach(this::track);
+        current.values().stream()
+                .filter(node -> !quarantined.containsKey(node.nodeId()))
+                .forEach(this::logQuarantine);
+        quarantined = current;
     }
 
-    private void track(int nodeId) {
-        RingNote note = peers.note(nodeId);
-        Reason reason = note.quarantine();
-        if (reason == null) {
-            return;
-        }
-        QuarantinedNode node = new QuarantinedNode(nodeId, reason, TimeUnit.SECONDS.toMillis(note.remainingSeconds()));
-        if (quarantined.put(nodeId, node) == null) {
-            String cause = reason == Reason.SLOW
-                    ? "its slow or lossy links delayed the ring"
-                    : "it lost contact with the majority repeatedly";
-            faults.add(
-                    nodeId,
-                    Kind.QUARANTINED,
-                    "is quarantined: " + cause + ". It rejoins when its links have been healthy for "
-                            + note.remainingSeconds() + " s");
-        }
+    private void logQuarantine(QuarantinedNode node) {
+        String cause = node.reason() == Reason.SLOW
+                ? "its slow, lossy or broken paths delayed the ring (from here: " + peers.describePath(node.nodeId())
+                        + ")"
+                : "it lost contact with the majority repeatedly";
+        faults.add(
+                node.nodeId(),
+                Kind.QUARANTINED,
+                "is quarantined: " + cause + ". It rejoins when its links have been healthy for "
+                        + TimeUnit.MILLISECONDS.toSeconds(node.remainingMillis()) + " s");
     }
 
     List<QuarantinedNode> list() {
@@ -77,11 +82,15 @@ final class QuarantinedPeers {
         return releases.toList().subList(0, Math.min(releases.size(), RingNote.MAX_RELEASES));
     }
 
-    /** Returns whether another node currently requests the release of this node. */
-    boolean isOwnReleaseRequested() {
-        return !peers.select(
-                        id -> peers.links().noteAgeNanos(id) < peers.timing().responsiveNanos()
-                                && peers.note(id).releases().contains(context.nodeId))
-                .isEmpty();
+    /** Returns the nodes whose release this node or a peer currently requests. */
+    NodeSet requestedReleases() {
+        NodeSet requested = new NodeSet();
+        requested.addAll(releases);
+        for (int nodeId : peers.select(
+                        id -> peers.links().noteAgeNanos(id) < peers.timing().responsiveNanos())
+                .toList()) {
+            peers.note(nodeId).releases().forEach(requested::add);
+        }
+        return requested;
     }
 }

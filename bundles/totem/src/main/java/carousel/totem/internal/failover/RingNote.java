@@ -1,6 +1,7 @@
 package carousel.totem.internal.failover;
 
 import carousel.api.totem.QuarantinedNode.Reason;
+import carousel.totem.internal.failover.LegacyQuarantine.Accusation;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param quarantine why the node is quarantined, or null if it is not
  * @param remainingSeconds how much longer the links of the quarantined node must stay healthy
  * @param releases the nodes that an administrator has released on this node
+ * @param accusations the legacy nodes that this node wants quarantined
  */
 record RingNote(
         boolean isFast,
@@ -29,15 +31,18 @@ record RingNote(
         long evictionMillis,
         @Nullable Reason quarantine,
         int remainingSeconds,
-        List<Integer> releases) {
+        List<Integer> releases,
+        List<Accusation> accusations) {
 
     /** Stands for a node that has published nothing. */
-    static final RingNote NONE = new RingNote(false, false, false, false, 0, 0, null, 0, List.of());
+    static final RingNote NONE = new RingNote(false, false, false, false, 0, 0, null, 0, List.of(), List.of());
 
-    static final int MAX_RELEASES = 16;
+    static final int MAX_RELEASES = 8;
+    static final int MAX_ACCUSATIONS = 8;
 
     private static final byte VERSION = 1;
     private static final int HEADER_BYTES = 20;
+    private static final int ACCUSATION_BYTES = 9;
     private static final int FAST = 1;
     private static final int TOKEN_OVERDUE = 2;
     private static final int MAJORITY = 4;
@@ -54,17 +59,23 @@ record RingNote(
                 | (isTokenOverdue ? TOKEN_OVERDUE : 0)
                 | (hasMajority ? MAJORITY : 0)
                 | (isDegraded ? DEGRADED : 0)
-                | (quarantine == Reason.FLAPPING ? FLAPPING : 0)
-                | (quarantine == Reason.SLOW ? SLOW : 0);
-        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + Integer.BYTES * releases.size())
+                | flag(quarantine);
+        ByteBuffer bytes = ByteBuffer.allocate(
+                        HEADER_BYTES + Integer.BYTES * releases.size() + ACCUSATION_BYTES * accusations.size())
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(VERSION)
                 .put((byte) flags)
-                .putShort((short) releases.size())
+                .put((byte) releases.size())
+                .put((byte) accusations.size())
                 .putLong(ringSequence)
                 .putInt((int) Math.min(evictionMillis, Integer.MAX_VALUE))
                 .putInt(remainingSeconds);
         releases.forEach(bytes::putInt);
+        for (Accusation accusation : accusations) {
+            bytes.putInt(accusation.nodeId())
+                    .put((byte) flag(accusation.reason()))
+                    .putInt(accusation.remainingSeconds());
+        }
         return bytes.flip();
     }
 
@@ -75,19 +86,29 @@ record RingNote(
         }
         ByteBuffer bytes = note.duplicate().order(ByteOrder.LITTLE_ENDIAN).position(note.position() + 1);
         int flags = bytes.get();
-        int count = Short.toUnsignedInt(bytes.getShort());
+        int releaseCount = Byte.toUnsignedInt(bytes.get());
+        int accusationCount = Byte.toUnsignedInt(bytes.get());
         long ringSequence = bytes.getLong();
         int evictionMillis = bytes.getInt();
         int remainingSeconds = bytes.getInt();
-        if (count > MAX_RELEASES
-                || bytes.remaining() < Integer.BYTES * count
+        if (bytes.remaining() < Integer.BYTES * releaseCount + ACCUSATION_BYTES * accusationCount
                 || evictionMillis < 0
                 || remainingSeconds < 0) {
             return NONE;
         }
-        List<Integer> releases = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
+        List<Integer> releases = new ArrayList<>(releaseCount);
+        for (int i = 0; i < releaseCount; i++) {
             releases.add(bytes.getInt());
+        }
+        List<Accusation> accusations = new ArrayList<>(accusationCount);
+        for (int i = 0; i < accusationCount; i++) {
+            int nodeId = bytes.getInt();
+            Reason reason = reason(bytes.get());
+            int seconds = bytes.getInt();
+            if (reason == null || seconds < 0) {
+                return NONE;
+            }
+            accusations.add(new Accusation(nodeId, reason, seconds));
         }
         return new RingNote(
                 (flags & FAST) != 0,
@@ -98,7 +119,15 @@ record RingNote(
                 evictionMillis,
                 reason(flags),
                 remainingSeconds,
-                releases);
+                releases,
+                accusations);
+    }
+
+    private static int flag(@Nullable Reason reason) {
+        if (reason == null) {
+            return 0;
+        }
+        return reason == Reason.FLAPPING ? FLAPPING : SLOW;
     }
 
     private static @Nullable Reason reason(int flags) {

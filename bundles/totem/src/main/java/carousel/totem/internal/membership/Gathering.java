@@ -270,6 +270,8 @@ public final class Gathering {
             failed.add(sender);
         } else if (context.members.contains(sender)) {
             failed.addAll(theirFailed);
+        } else {
+            failed.addAll(states.failover().failuresToAdopt(theirProc, theirFailed));
         }
         if (!states.is(RingState.GATHER) || proc.size() + failed.size() > known) {
             states.gather(GatherReason.MERGE_DURING_JOIN);

@@ -1,0 +1,64 @@
+package carousel.engine.internal.reload;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import carousel.api.cmap.CmapType;
+import carousel.api.cmap.CmapValue;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.totem.FailoverSettings;
+import carousel.api.totem.TotemSettings;
+import carousel.engine.internal.Configurations;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class FailoverConfigurationTest {
+    /** Returns three nodes with this effective token timeout and these keys in their file. */
+    private static ClusterConfiguration with(long tokenMillis, Map<String, Integer> keys) {
+        ClusterConfiguration base = Configurations.threeNodes(Path.of("state"));
+        keys.forEach((key, value) -> {
+            base.keys().put(key, value.toString());
+            base.map().put(key, new CmapValue.IntegerValue(CmapType.UINT32, value));
+        });
+        return Configurations.changed(
+                base, TotemSettings.defaults(1, tokenMillis), base.knet(), base.logging(),
+                Configurations.node(1, 1), Configurations.node(2, 1), Configurations.node(3, 1));
+    }
+
+    private static long evictionMillis(long tokenMillis, Map<String, Integer> keys) {
+        return FailoverConfiguration.forRing(with(tokenMillis, keys)).evictionMillis();
+    }
+
+    @Test
+    void ignoresTheDefaultCoefficient() {
+        assertEquals(FailoverSettings.defaults(3000, List.of(1, 2, 3)), FailoverConfiguration.forRing(with(3650, Map.of())));
+        assertEquals(1000, evictionMillis(1650, Map.of("totem.token", 1000)));
+    }
+
+    @Test
+    void honoursExplicitCoefficientAndConsensus() {
+        assertEquals(3650, evictionMillis(3650, Map.of("totem.token_coefficient", 650)));
+        assertEquals(8000, evictionMillis(3650, Map.of("totem.consensus", 5000)));
+        assertEquals(8100, evictionMillis(3100, Map.of("totem.token_coefficient", 100, "totem.consensus", 5000)));
+    }
+
+    @Test
+    void corosyncModeDisablesBothLayers() {
+        ClusterConfiguration configuration = with(3650, Map.of());
+        configuration.keys().put("totem.failure_detection", "corosync");
+
+        assertEquals(FailoverSettings.OFF, FailoverConfiguration.forRing(configuration));
+        assertFalse(FailoverConfiguration.forLinks(configuration).enabled());
+    }
+
+    @Test
+    void digestRevealsAnotherTokenTimeoutButIgnoresLocalSettings() {
+        int digest = FailoverConfiguration.forLinks(with(3650, Map.of())).configDigest();
+
+        assertNotEquals(digest, FailoverConfiguration.forLinks(with(1650, Map.of())).configDigest());
+        assertEquals(digest, FailoverConfiguration.forLinks(with(3650, Map.of("totem.quarantine_time", 0))).configDigest());
+    }
+}

@@ -1,0 +1,241 @@
+package carousel.totem.internal.failover;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.totem.FailoverSettings;
+import carousel.api.totem.FailoverStatus;
+import carousel.api.totem.NodeFault;
+import carousel.api.totem.QuarantinedNode;
+import carousel.api.totem.QuarantinedNode.Reason;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the U and Q rules of totem-protocol 22 and 23. The simulator tests them with the real link layer. */
+class FailoverTest {
+    private static void assertBetween(long min, long max, long millis) {
+        assertTrue(min <= millis && millis <= max, millis + " ms is not between " + min + " and " + max);
+    }
+
+    private static List<Integer> quarantined(TestCluster cluster, int observer) {
+        return cluster.node(observer).totem.failoverStatus().quarantined().stream()
+                .map(QuarantinedNode::nodeId)
+                .toList();
+    }
+
+    /** Cuts a node off until it is evicted, and reconnects it. */
+    private static void flap(TestCluster cluster, int victim) {
+        int size = cluster.node(1).ring.size();
+        cluster.node(victim).isCut = true;
+        cluster.millisUntilSize(1, size - 1);
+        cluster.runMillis(1000);
+        cluster.node(victim).isCut = false;
+    }
+
+    /** Returns three nodes of which the third has just been quarantined, with healthy links. */
+    private static TestCluster withQuarantinedNode(Integer... daemons) {
+        TestCluster cluster = new TestCluster(3, daemons);
+        flap(cluster, 3);
+        assertBetween(0, 1500, cluster.millisUntilSize(1, 3));
+        cluster.runMillis(500);
+        flap(cluster, 3);
+        cluster.runMillis(1000);
+        assertEquals(List.of(1, 2), cluster.node(1).ring);
+        return cluster;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void U2_U3_evictsAfterTheVictimHasLeftItsRing(int victim) {
+        TestCluster cluster = new TestCluster(5);
+        cluster.node(victim).isCut = true;
+
+        assertBetween(3000, 4500, cluster.millisUntilSize(2, 4));
+
+        assertEquals(List.of(victim), cluster.node(victim).ring);
+        NodeFault fault = cluster.node(2).totem.failoverStatus().recentFaults().get(0);
+        assertEquals(List.of(victim, NodeFault.Kind.UNRESPONSIVE), List.of(fault.nodeId(), fault.kind()));
+        assertTrue(fault.evidence().contains("as confirmed by nodes"), fault.evidence());
+    }
+
+    @Test
+    void U2_evictsNodesThatFailTogetherInOneChange() {
+        TestCluster cluster = new TestCluster(5);
+        cluster.node(1).rings.clear();
+        cluster.node(4).isCut = true;
+        cluster.runMillis(1000);
+        cluster.node(5).isCut = true;
+        cluster.runMillis(5000);
+
+        assertEquals(List.of(List.of(1, 2, 3)), cluster.node(1).rings);
+    }
+
+    @Test
+    void U2_repeatedPausesBelowTheTokenTimeoutChangeNothing() {
+        TestCluster cluster = new TestCluster(5);
+        cluster.node(1).rings.clear();
+        for (int i = 0; i < 6; i++) {
+            cluster.node(5).isPaused = true;
+            cluster.runMillis(2950);
+            cluster.node(5).isPaused = false;
+            cluster.runMillis(500);
+        }
+
+        assertEquals(List.of(), cluster.node(1).rings);
+    }
+
+    @Test
+    void U2_honoursTheLongerEvictionTimeOfTheVictim() {
+        TestCluster cluster = new TestCluster(3);
+        FailoverSettings usual = FailoverSettings.defaults(3000, List.of(1, 2, 3));
+        cluster.node(3).totem.setFailover(new FailoverSettings(true, 3000, 6000, 0, usual.votes(), 3));
+        cluster.runMillis(500);
+        cluster.node(3).isPaused = true;
+
+        assertBetween(6000, 6500, cluster.millisUntilSize(1, 2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void U1_ringWithADaemonEvictsOnCorosyncsSchedule(int victim) {
+        TestCluster cluster = new TestCluster(3, 3);
+        FailoverStatus status = cluster.node(1).totem.failoverStatus();
+        assertEquals(FailoverStatus.Mode.MIXED, status.mode());
+        assertEquals(List.of(3), status.legacyMembers());
+        cluster.node(victim).isCut = true;
+
+        assertBetween(3650 + 4380 - 700, 3650 + 4380 + 200, cluster.millisUntilSize(1, 2));
+    }
+
+    @Test
+    void Q1_Q3_quarantinesAFlappingNodeAndDoublesTheTime() {
+        TestCluster cluster = withQuarantinedNode();
+        assertEquals(List.of(3), quarantined(cluster, 1));
+        assertEquals(List.of(3), quarantined(cluster, 3));
+        assertBetween(8500, 10_500, cluster.millisUntilSize(1, 3));
+        cluster.runMillis(500);
+        assertEquals(List.of(), quarantined(cluster, 1));
+
+        flap(cluster, 3);
+
+        assertBetween(19_500, 21_500, cluster.millisUntilSize(1, 3));
+    }
+
+    @Test
+    void Q2_slowNodeStaysOutUntilItIsFastAgain() {
+        TestCluster cluster = new TestCluster(3);
+        cluster.node(3).roundTripMillis = 900;
+        assertBetween(4400, 5000, cluster.millisUntilSize(1, 2));
+        cluster.runMillis(30_000);
+        assertEquals(
+                Reason.SLOW,
+                cluster.node(1).totem.failoverStatus().quarantined().get(0).reason());
+
+        cluster.node(3).roundTripMillis = 0;
+
+        assertBetween(9900, 11_500, cluster.millisUntilSize(1, 3));
+    }
+
+    @Test
+    void Q2_uniformlySlowNetworkQuarantinesNoNode() {
+        TestCluster cluster = new TestCluster(3);
+        cluster.node(1).rings.clear();
+        for (int id = 1; id <= 3; id++) {
+            cluster.node(id).roundTripMillis = 450;
+        }
+        cluster.runMillis(20_000);
+
+        assertEquals(List.of(), cluster.node(1).rings);
+    }
+
+    @Test
+    void Q4_quarantinedNodeReplacesAMemberThatLeavesWithoutLossOfQuorum() {
+        TestCluster cluster = withQuarantinedNode();
+        cluster.node(1).rings.clear();
+
+        cluster.node(2).totem.leave(() -> {});
+        cluster.runMillis(1000);
+
+        assertEquals(List.of(List.of(1, 3)), cluster.node(1).rings);
+    }
+
+    @Test
+    void Q4_quarantinedNodeReplacesAMemberThatFailsWithoutLossOfQuorum() {
+        TestCluster cluster = withQuarantinedNode();
+        cluster.node(1).rings.clear();
+
+        cluster.node(2).isCut = true;
+        cluster.runMillis(5000);
+
+        assertEquals(List.of(List.of(1, 3)), cluster.node(1).rings);
+    }
+
+    @Test
+    void Q4_quarantineEndsWhenAMajorityIsNotQuorate() {
+        TestCluster cluster = withQuarantinedNode();
+
+        cluster.node(1).totem.setQuorate(false);
+        cluster.node(2).totem.setQuorate(false);
+
+        assertBetween(0, 2000, cluster.millisUntilSize(1, 3));
+    }
+
+    @Test
+    void Q4_quarantinedNodeJoinsADaemonThatIsLeftAlone() {
+        TestCluster cluster = withQuarantinedNode(1, 2);
+
+        cluster.node(2).totem.leave(() -> {});
+
+        assertBetween(0, 1500, cluster.millisUntil(() -> cluster.node(1).ring.equals(List.of(1, 3))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void Q6_administratorReleasesFromAnyNode(int where) {
+        TestCluster cluster = withQuarantinedNode();
+        assertFalse(cluster.node(where).totem.releaseQuarantine(2));
+
+        assertTrue(cluster.node(where).totem.releaseQuarantine(3));
+
+        assertBetween(0, 1500, cluster.millisUntilSize(1, 3));
+    }
+
+    @Test
+    void Q7_evictsALossyDaemonOnCorosyncsScheduleUntilItIsReleased() {
+        TestCluster cluster = new TestCluster(3, 3);
+        cluster.node(3).lossPercent = 50;
+        assertBetween(3650 + 4380, 10_000, cluster.millisUntilSize(1, 2));
+        cluster.runMillis(30_000);
+        assertEquals(List.of(3), cluster.node(3).ring);
+        assertEquals(List.of(3), quarantined(cluster, 2));
+
+        assertTrue(cluster.node(2).totem.releaseQuarantine(3));
+
+        assertBetween(0, 6000, cluster.millisUntilSize(1, 3));
+    }
+
+    @Test
+    void Q7_lossyNodeDoesNotBlameADaemon() {
+        TestCluster cluster = new TestCluster(3, 3);
+        cluster.node(2).lossPercent = 50;
+        cluster.runMillis(15_000);
+
+        assertEquals(List.of(1, 3), cluster.node(1).ring);
+    }
+
+    @Test
+    void disablingEndsAQuarantine() {
+        TestCluster cluster = withQuarantinedNode();
+        for (int id = 1; id <= 3; id++) {
+            cluster.node(id).totem.setFailover(FailoverSettings.OFF);
+        }
+
+        assertBetween(0, 1500, cluster.millisUntilSize(1, 3));
+        assertEquals(
+                FailoverStatus.Mode.COROSYNC,
+                cluster.node(1).totem.failoverStatus().mode());
+    }
+}

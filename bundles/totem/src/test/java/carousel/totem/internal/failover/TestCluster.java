@@ -1,0 +1,229 @@
+package carousel.totem.internal.failover;
+
+import carousel.api.knet.Connectivity;
+import carousel.api.knet.Route;
+import carousel.api.totem.ConfigurationChange;
+import carousel.api.totem.FailoverSettings;
+import carousel.api.totem.MessageGroup;
+import carousel.api.totem.RingStore;
+import carousel.api.totem.Totem;
+import carousel.api.totem.TotemListener;
+import carousel.api.totem.TotemNetwork;
+import carousel.api.totem.TotemSettings;
+import carousel.itest.doubles.ManualLoop;
+import carousel.totem.internal.TotemComponent;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/** Ring members in manual time, on a network whose link layer knows every fault exactly. The token timeout is 3 s. */
+final class TestCluster {
+    private static final int STEP_MILLIS = 2;
+    private static final int REPORT_MILLIS = 100;
+
+    private final List<Member> members = new ArrayList<>();
+    private long nowMillis;
+
+    /** Forms a ring of the nodes 1 to {@code size}, of which the given ones behave like Corosync daemons. */
+    TestCluster(int size, Integer... daemons) {
+        List<Integer> ids = IntStream.rangeClosed(1, size).boxed().toList();
+        ids.forEach(id -> members.add(
+                new Member(id, 3000 + 650L * (size - 2), !Set.of(daemons).contains(id))));
+        for (Member member : members) {
+            if (member.isCapable) {
+                member.totem.setFailover(FailoverSettings.defaults(3000, ids));
+            }
+            member.totem.start();
+        }
+        runMillis(3000);
+    }
+
+    Member node(int id) {
+        return members.get(id - 1);
+    }
+
+    void runMillis(long millis) {
+        for (long end = nowMillis + millis; nowMillis < end; nowMillis += STEP_MILLIS) {
+            members.forEach(Member::step);
+        }
+    }
+
+    /** Returns the time until the condition holds, and fails if that takes more than a minute. */
+    long millisUntil(BooleanSupplier condition) {
+        long start = nowMillis;
+        while (!condition.getAsBoolean()) {
+            if (nowMillis - start > 60_000) {
+                throw new AssertionError("The condition did not hold within 60 s");
+            }
+            runMillis(STEP_MILLIS);
+        }
+        return nowMillis - start;
+    }
+
+    /** Returns the time until a node's ring has this many members. */
+    long millisUntilSize(int nodeId, int size) {
+        return millisUntil(() -> node(nodeId).ring.size() == size);
+    }
+
+    /** One node, which is also its own link layer. */
+    final class Member implements TotemListener, TotemNetwork, RingStore, Connectivity {
+        final Totem totem;
+        final List<List<Integer>> rings = new ArrayList<>();
+        List<Integer> ring = List.of();
+        boolean isCut;
+        boolean isPaused;
+        long roundTripMillis;
+        int lossPercent;
+
+        private final int id;
+        private final boolean isCapable;
+        private final ManualLoop loop = new ManualLoop();
+        private final List<Runnable> inbox = new ArrayList<>();
+        private final Map<Integer, Long> answeredAtMillis = new HashMap<>();
+        private final Map<Integer, Long> noteAtMillis = new HashMap<>();
+        private final Map<Integer, ByteBuffer> notes = new HashMap<>();
+        private ByteBuffer ownNote = ByteBuffer.allocate(0);
+
+        Member(int id, long tokenMillis, boolean isCapable) {
+            this.id = id;
+            this.isCapable = isCapable;
+            totem = new TotemComponent().open(TotemSettings.defaults(id, tokenMillis), loop, this, this, this);
+        }
+
+        private void step() {
+            if (isPaused) {
+                loop.sleepMillis(STEP_MILLIS);
+                return;
+            }
+            for (Member peer : members) {
+                if (peer != this && !isCut && !peer.isCut && !peer.isPaused) {
+                    answeredAtMillis.put(peer.id, nowMillis);
+                    if (nowMillis % REPORT_MILLIS == 0) {
+                        notes.put(peer.id, peer.ownNote);
+                        noteAtMillis.put(peer.id, nowMillis);
+                        totem.connectivityChanged();
+                    }
+                }
+            }
+            List<Runnable> arrived = List.copyOf(inbox);
+            inbox.clear();
+            arrived.forEach(Runnable::run);
+            loop.advanceMillis(STEP_MILLIS);
+        }
+
+        @Override
+        public void broadcast(ByteBuffer datagram, boolean loopback) {
+            members.stream().filter(peer -> loopback || peer != this).forEach(peer -> unicast(peer.id, datagram));
+        }
+
+        @Override
+        public void unicast(int nodeId, ByteBuffer datagram) {
+            Member target = node(nodeId);
+            if (target == this || (!isCut && !target.isCut)) {
+                ByteBuffer copy = copy(datagram);
+                target.inbox.add(() -> target.totem.received(id, copy));
+            }
+        }
+
+        private static ByteBuffer copy(ByteBuffer bytes) {
+            return ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+        }
+
+        @Override
+        public Connectivity connectivity() {
+            return this;
+        }
+
+        @Override
+        public boolean isCapable(int hostId) {
+            return node(hostId).isCapable;
+        }
+
+        @Override
+        public Route route(int hostId) {
+            return Route.DIRECT;
+        }
+
+        @Override
+        public long unansweredNanos(int hostId) {
+            return TimeUnit.MILLISECONDS.toNanos(nowMillis - answeredAtMillis.getOrDefault(hostId, nowMillis));
+        }
+
+        @Override
+        public long unansweredWallNanos(int hostId) {
+            return unansweredNanos(hostId);
+        }
+
+        @Override
+        public long roundTripNanos(int hostId) {
+            return TimeUnit.MILLISECONDS.toNanos(roundTripMillis + node(hostId).roundTripMillis);
+        }
+
+        @Override
+        public int lossPercent(int hostId) {
+            return Math.max(lossPercent, node(hostId).lossPercent);
+        }
+
+        @Override
+        public long reportAgeNanos(int observerId, int hostId) {
+            return noteAgeNanos(observerId);
+        }
+
+        @Override
+        public long reportedUnansweredNanos(int observerId, int hostId) {
+            return node(observerId).unansweredNanos(hostId);
+        }
+
+        @Override
+        public void publish(ByteBuffer note) {
+            ownNote = copy(note);
+        }
+
+        @Override
+        public ByteBuffer note(int hostId) {
+            return notes.getOrDefault(hostId, ByteBuffer.allocate(0));
+        }
+
+        @Override
+        public long noteAgeNanos(int hostId) {
+            return TimeUnit.MILLISECONDS.toNanos(nowMillis - noteAtMillis.getOrDefault(hostId, 0L));
+        }
+
+        @Override
+        public void configurationChanged(ConfigurationChange change) {
+            if (change.kind() == ConfigurationChange.Kind.REGULAR) {
+                ring = change.members();
+                rings.add(ring);
+                totem.synchronised();
+            }
+        }
+
+        @Override
+        public void delivered(MessageGroup group, int senderNodeId, ByteBuffer message) {}
+
+        @Override
+        public void tokenSent() {}
+
+        @Override
+        public void sendQueueAvailable() {}
+
+        @Override
+        public void failed(Throwable cause) {
+            throw new AssertionError(cause);
+        }
+
+        @Override
+        public long load() {
+            return 0;
+        }
+
+        @Override
+        public void store(long ringSequence) {}
+    }
+}
