@@ -48,7 +48,10 @@ class FailoverIT {
     }
 
     private void awaitLog(int nodeId, String text) throws InterruptedException {
-        Await.until("node " + nodeId + " logs: " + text, NamespaceRing.PATIENCE, () -> ring.log(nodeId).contains(text));
+        Await.until(
+                "node " + nodeId + " logs: " + text,
+                NamespaceRing.PATIENCE,
+                () -> ring.log(nodeId).contains(text));
     }
 
     /** Cuts a node off until both sides have formed their rings, and returns how long the majority took. */
@@ -77,7 +80,9 @@ class FailoverIT {
         flap(1, 2, 3);
 
         assertTrue(ring.log(2).contains("Node 1 was removed from the ring: it has not responded"), ring.log(2));
-        assertTrue(ring.node(2).shell("cmapctl -m stats stats.srp.consensus_timeouts").contains("= 0"));
+        assertTrue(ring.node(2)
+                .shell("cmapctl -m stats stats.srp.consensus_timeouts")
+                .contains("= 0"));
         awaitLog(2, "Node 1 is quarantined");
         ring.awaitRing(2, 3);
         ring.node(3).shell("quarantine release 1");

@@ -24,8 +24,13 @@ class FailoverConfigurationTest {
             base.map().put(key, new CmapValue.IntegerValue(CmapType.UINT32, value));
         });
         return Configurations.changed(
-                base, TotemSettings.defaults(1, tokenMillis), base.knet(), base.logging(),
-                Configurations.node(1, 1), Configurations.node(2, 1), Configurations.node(3, 1));
+                base,
+                TotemSettings.defaults(1, tokenMillis),
+                base.knet(),
+                base.logging(),
+                Configurations.node(1, 1),
+                Configurations.node(2, 1),
+                Configurations.node(3, 1));
     }
 
     private static long evictionMillis(long tokenMillis, Map<String, Integer> keys) {
@@ -34,7 +39,8 @@ class FailoverConfigurationTest {
 
     @Test
     void ignoresTheDefaultCoefficient() {
-        assertEquals(FailoverSettings.defaults(3000, List.of(1, 2, 3)), FailoverConfiguration.forRing(with(3650, Map.of())));
+        assertEquals(
+                FailoverSettings.defaults(3000, List.of(1, 2, 3)), FailoverConfiguration.forRing(with(3650, Map.of())));
         assertEquals(1000, evictionMillis(1650, Map.of("totem.token", 1000)));
     }
 
@@ -58,7 +64,11 @@ class FailoverConfigurationTest {
     void digestRevealsAnotherTokenTimeoutButIgnoresLocalSettings() {
         int digest = FailoverConfiguration.forLinks(with(3650, Map.of())).configDigest();
 
-        assertNotEquals(digest, FailoverConfiguration.forLinks(with(1650, Map.of())).configDigest());
-        assertEquals(digest, FailoverConfiguration.forLinks(with(3650, Map.of("totem.quarantine_time", 0))).configDigest());
+        assertNotEquals(
+                digest, FailoverConfiguration.forLinks(with(1650, Map.of())).configDigest());
+        assertEquals(
+                digest,
+                FailoverConfiguration.forLinks(with(3650, Map.of("totem.quarantine_time", 0)))
+                        .configDigest());
     }
 }

@@ -322,7 +322,8 @@ public final class Failover {
     /** Returns whether a join may be processed. A quarantined node ignores other rings unless they need it. */
     public boolean admitsJoin(int sender, boolean isCandidate, NodeSet proc, NodeSet failed) {
         if (!quarantine.isActive()) {
-            return isCandidate || (!isBusyEvicting(proc, failed) && admits(sender)); }
+            return isCandidate || (!isBusyEvicting(proc, failed) && admits(sender));
+        }
         if (sender == context.nodeId || (isCandidate && context.members.containsAll(proc))) {
             return context.members.containsAll(proc);
         }
