@@ -18,7 +18,7 @@ public interface Connectivity {
     /** The maximum length of a note. */
     int MAX_NOTE_BYTES = 128;
 
-    /** Applies the settings. Peers learn of a change from the next ping. */
+    /** Applies the settings. Reachable peers are notified immediately if the features are enabled or disabled. */
     default void configure(ConnectivitySettings settings) {}
 
     /**

@@ -9,7 +9,8 @@ import java.util.List;
  *     counted after decryption and include the 14-byte header
  * @param ping heartbeats
  * @param pong responses to heartbeats
- * @param pathMtu path MTU probes sent, and probes and replies received
+ * @param pathMtu path MTU probes sent, and probes and replies received. Includes Carousel's own control packets,
+ *     such as connectivity reports
  * @param latencyMinMicros the lowest moving average of the round-trip time, or 0 before the first pong
  * @param latencyAveMicros the current moving average of the round-trip time
  * @param latencyMaxMicros the highest moving average of the round-trip time

@@ -34,6 +34,9 @@ public final class ConnectivityMonitor implements Connectivity {
     /** A call of {@link #probeAll} keeps silent peers watched for this long. */
     private static final long REQUEST_NANOS = 1_000_000_000L;
 
+    /** The number of heartbeats that repeat the announcement that the monitor was enabled or disabled. */
+    private static final int ANNOUNCEMENTS = 3;
+
     private final int nodeId;
     private final EventLoop loop;
     private final HostTable hosts;
@@ -49,6 +52,7 @@ public final class ConnectivityMonitor implements Connectivity {
     private long requestNanos;
     private boolean hasNews;
     private boolean needsReset;
+    private int announcementsLeft;
     private boolean isClosed;
 
     /** Creates a monitor that is disabled. */
@@ -67,7 +71,7 @@ public final class ConnectivityMonitor implements Connectivity {
         pauses = new PauseDetector(hosts);
         reports = new PeerReports(nodeId, hosts);
         prober = new Prober(hosts, linkStates, control);
-        router = new Router(hosts, linkStates, control, reports);
+        router = new Router(hosts, linkStates, control, reports, prober);
         reporter = new Reporter(nodeId, loop.nanoTime(), hosts, control, pauses);
         timer = loop.newTimer(this::tick);
         requestNanos = loop.nanoTime() - REQUEST_NANOS;
@@ -81,6 +85,10 @@ public final class ConnectivityMonitor implements Connectivity {
     /** Runs the checks that accompany each heartbeat. */
     public void heartbeat() {
         pauses.check(loop.nanoTime());
+        if (announcementsLeft > 0) {
+            announcementsLeft--;
+            control.pingReachableHosts();
+        }
         if (needsReset) {
             needsReset = false;
             for (Host host : hosts.all()) {
@@ -203,9 +211,13 @@ public final class ConnectivityMonitor implements Connectivity {
             needsReset = true; // changing routes here would call the listener
             reports.clear();
         }
+        control.setCapable(changed.enabled());
+        if (settings.enabled() != changed.enabled()) {
+            announcementsLeft = ANNOUNCEMENTS;
+            control.pingReachableHosts();
+        }
         settings = changed;
         reporter.configure(changed);
-        control.setCapable(changed.enabled());
     }
 
     @Override

@@ -38,8 +38,8 @@ final class Prober {
                 ping(link, now, ConnectivityMonitor.TICK_NANOS);
             }
         }
-        if (!canSend) {
-            host.silence.pingSent(now); // the peer sees this node as silent, so this node must see the same
+        if (!canSend || !host.isReachable()) {
+            host.silence.pingSent(now); // even without a ping, because the peer may see this node as silent
         }
     }
 

@@ -26,12 +26,14 @@ final class Router {
     private final LinkStates linkStates;
     private final ControlSender control;
     private final PeerReports reports;
+    private final Prober prober;
 
-    Router(HostTable hosts, LinkStates linkStates, ControlSender control, PeerReports reports) {
+    Router(HostTable hosts, LinkStates linkStates, ControlSender control, PeerReports reports, Prober prober) {
         this.hosts = hosts;
         this.linkStates = linkStates;
         this.control = control;
         this.reports = reports;
+        this.prober = prober;
     }
 
     /**
@@ -62,7 +64,7 @@ final class Router {
         boolean isRecent = relay.search(now) < watchNanos;
         if (!isRecent && relay.isInUse()) {
             stopRelaying(host);
-        } else if (pings.isIdleFor(now, isRecent ? Prober.MIN_PING_GAP_NANOS : SLOW_INTERVAL_NANOS)) {
+        } else if (relay.startRound(now, isRecent ? Prober.MIN_PING_GAP_NANOS : SLOW_INTERVAL_NANOS)) {
             if (firstHop != null && relay.isInUse()) {
                 control.pingThrough(firstHop, host, now, true);
             }
@@ -95,7 +97,7 @@ final class Router {
         if (relay.via() != via) {
             return;
         }
-        if (!relay.isInUse() && relay.pings().isWorking(now) && !hasHealthyLink(host, now)) {
+        if (!relay.isInUse() && relay.pings().isWorking(now) && !hasHealthyLink(host, now) && !hasLinkComingUp(host)) {
             relay.pings().forgetLosses();
             relay.use();
             for (int number = 0; number < Knet.MAX_LINKS; number++) {
@@ -222,8 +224,10 @@ final class Router {
                     && firstHop != null
                     && firstHop.canTakeOver(now)
                     && reports.canRelay(candidate.id, host.id)) {
+                if (sent++ == 0) {
+                    prober.probe(host, now); // a link that has recovered should win against the relay
+                }
                 control.pingThrough(firstHop, host, now, true);
-                sent++;
             }
         }
         return sent > 0;

@@ -172,7 +172,7 @@ public final class Receiver {
             dropIfMalformed(PacketCheck.BAD_TYPE, source);
             return;
         }
-        link.counters.ping.received(length);
+        link.counters.otherControl.received(length);
         monitor.closingReceived(link);
     }
 
@@ -301,7 +301,7 @@ public final class Receiver {
             }
         } else if (!dropIfMalformed(
                 type == Header.TYPE_REPORT ? Report.validate(packet, at, length) : PacketCheck.BAD_TYPE, source)) {
-            link.counters.ping.received(length);
+            link.counters.otherControl.received(length);
             monitor.reportReceived(link.host, packet, at, length);
         }
     }
@@ -354,7 +354,7 @@ public final class Receiver {
 
     private static void countRelayed(Link link, ByteBuffer packet, int at, int length) {
         boolean isData = Header.type(packet, at + Relay.HEADER_BYTES) == Header.TYPE_DATA;
-        (isData ? link.counters.data : link.counters.ping).received(length);
+        (isData ? link.counters.data : link.counters.otherControl).received(length);
     }
 
     private void acceptData(Host host, ByteBuffer packet, int at, int length, InetSocketAddress source) {

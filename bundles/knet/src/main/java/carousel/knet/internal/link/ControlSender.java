@@ -63,11 +63,24 @@ public final class ControlSender {
         send(link, plain, encrypted, link.counters.ping);
     }
 
+    /** Pings every peer on its route, so that it learns promptly whether this node is capable. */
+    public void pingReachableHosts() {
+        for (Host host : hosts.all()) {
+            Link link = host.active(0);
+            Link firstHop = host.relay.firstHop();
+            if (link != null) {
+                ping(link, true);
+            } else if (firstHop != null) {
+                pingThrough(firstHop, host, loop.nanoTime(), true);
+            }
+        }
+    }
+
     /** Pings a host through the node at the other end of a link. */
     public void pingThrough(Link firstHop, Host target, long now, boolean timed) {
         target.pingSent(null, now);
         putPing(Relay.HEADER_BYTES, 0, now, timed);
-        sendThrough(firstHop, target, firstHop.counters.ping);
+        sendThrough(firstHop, target, firstHop.counters.otherControl);
     }
 
     private void putPing(int at, int linkNumber, long now, boolean timed) {
@@ -83,14 +96,14 @@ public final class ControlSender {
     public void pongThrough(Link firstHop, Host target, ByteBuffer ping, int at) {
         copy(Relay.HEADER_BYTES, ping, at, Ping.LENGTH);
         Header.convertToResponse(plain, Relay.HEADER_BYTES, Header.TYPE_PONG, nodeId);
-        sendThrough(firstHop, target, firstHop.counters.ping);
+        sendThrough(firstHop, target, firstHop.counters.otherControl);
     }
 
     /** Sends a relayed packet on its second hop. */
     public void forward(Link link, ByteBuffer packet, int at, int length) {
         copy(0, packet, at, length);
         boolean isData = Header.type(plain, Relay.HEADER_BYTES) == Header.TYPE_DATA;
-        sendThrough(link, link.host, isData ? link.counters.data : link.counters.ping);
+        sendThrough(link, link.host, isData ? link.counters.data : link.counters.otherControl);
     }
 
     /** Sends the report between position and limit over the route to a host. The buffer is not modified. */
@@ -99,10 +112,10 @@ public final class ControlSender {
         Link link = target.bestLink();
         if (firstHop != null) {
             copy(Relay.HEADER_BYTES, report, report.position(), report.remaining());
-            sendThrough(firstHop, target, firstHop.counters.ping);
+            sendThrough(firstHop, target, firstHop.counters.otherControl);
         } else if (link != null) {
             copy(0, report, report.position(), report.remaining());
-            send(link, plain, encrypted, link.counters.ping);
+            send(link, plain, encrypted, link.counters.otherControl);
         }
     }
 
@@ -111,7 +124,7 @@ public final class ControlSender {
         for (int i = 0; i < 2; i++) {
             plain.clear().limit(Closing.LENGTH).order(ByteOrder.BIG_ENDIAN);
             Closing.put(plain, 0, nodeId, link.number);
-            send(link, plain, encrypted, link.counters.ping);
+            send(link, plain, encrypted, link.counters.otherControl);
         }
     }
 

@@ -68,11 +68,15 @@ public final class Heartbeat {
         long now = loop.nanoTime();
         for (Host host : hosts.all()) {
             linkStates.checkProcessExit(host);
+            boolean canPing = false;
             for (int number = 0; number < Knet.MAX_LINKS; number++) {
                 Link link = host.link(number);
                 if (link != null) {
-                    check(link, now, adjust);
+                    canPing |= check(link, now, adjust);
                 }
+            }
+            if (!canPing && !host.isReachable()) {
+                host.silence.pingSent(now); // a peer cannot respond to pings that cannot be sent
             }
         }
         monitor.heartbeat();
@@ -87,19 +91,20 @@ public final class Heartbeat {
                 || (hasData && !link.heartbeat.isSilentForTwoTimeouts(now));
     }
 
-    private void check(Link link, long now, boolean adjust) {
+    /** Runs the periodic checks of a link, and returns whether it can send pings. */
+    private boolean check(Link link, long now, boolean adjust) {
         TransportLink transportLink = link.transportLink();
         if (transportLink == null || !link.isSwitchedOn()) {
-            return;
+            return false;
         }
         if (compression.isDecompressorMissing()) {
             compression.reportMissingDecompressor();
             linkStates.down(link);
-            return;
+            return false;
         }
         if (!transportLink.isConnected() || link.reportedUnreachable) {
             linkStates.down(link);
-            return;
+            return false;
         }
         if (link.heartbeat.isPingDue(now)) {
             link.heartbeat.pingSent(now);
@@ -114,5 +119,6 @@ public final class Heartbeat {
             link.heartbeat.adjustTimeout();
         }
         link.pathMtu.tick(link, now);
+        return true;
     }
 }

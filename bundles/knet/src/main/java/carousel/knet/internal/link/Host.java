@@ -37,6 +37,9 @@ public final class Host {
     private final @Nullable Link[] active = new @Nullable Link[Knet.MAX_LINKS];
     private int activeCount;
 
+    /** The reachability that {@link LinkStates} last reported. */
+    boolean wasReachable;
+
     private int lastTimedSequence;
     private int lastUntimedSequence;
     private boolean dataSinceUntimedPing;

@@ -13,6 +13,12 @@ public final class LinkCounters {
     public final TrafficCounter pong = new TrafficCounter();
     public final TrafficCounter pathMtu = new TrafficCounter();
 
+    /**
+     * Carousel's own control packets. The statistics have no field for them, and counting them as pings would look like
+     * heartbeat loss.
+     */
+    public final TrafficCounter otherControl = pathMtu;
+
     private final ArrayDeque<Long> downTimes = new ArrayDeque<>(LinkStatistics.KEPT_TIMES);
     private final ArrayDeque<Long> upTimes = new ArrayDeque<>(LinkStatistics.KEPT_TIMES);
     private int downCount;

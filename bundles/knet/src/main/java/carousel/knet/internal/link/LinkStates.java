@@ -169,11 +169,12 @@ public final class LinkStates {
      * the same.
      */
     private void selectActiveLinks(Host host, boolean linksChanged) {
-        boolean reachableBefore = host.isReachable();
+        boolean reachableBefore = host.wasReachable;
         Link bestBefore = host.active(0);
         LinkPolicy policy = settings.get().policy();
         host.chooseActive(policy);
         boolean reachable = host.isReachable();
+        host.wasReachable = reachable;
         if (!reachable) {
             host.reset();
             // A host that was just added has no active links either, which is not a fault.

@@ -9,6 +9,7 @@ public final class RelayPath {
     private boolean isInUse;
     private boolean isSearching;
     private long searchStartNanos;
+    private long lastRoundNanos;
     private int nextCandidate;
 
     /** Returns the relayed pings, through any node. */
@@ -43,6 +44,15 @@ public final class RelayPath {
             searchStartNanos = now;
         }
         return now - searchStartNanos;
+    }
+
+    /** Starts a round of the search if the previous one is at least this old, and returns whether it did. */
+    public boolean startRound(long now, long intervalNanos) {
+        if (now != searchStartNanos && now - lastRoundNanos < intervalNanos) {
+            return false;
+        }
+        lastRoundNanos = now;
+        return true;
     }
 
     /** Returns the next index in a round robin over the hosts. */

@@ -59,6 +59,14 @@ class MeasurementTest {
     }
 
     @Test
+    void silenceRunsWhileNoPingCanBeSent() {
+        Mesh mesh = Mesh.started(2, 1);
+        mesh.node(1).component.unbindTransport(mesh.node(1));
+        mesh.run(3000);
+        assertTrue(mesh.node(1).unansweredMillis(2) >= 2800);
+    }
+
+    @Test
     void excludesAndReportsItsOwnPause() {
         Mesh mesh = Mesh.started(3, 1);
         Connectivity connectivity = mesh.node(1).connectivity;

@@ -9,6 +9,7 @@ import carousel.api.knet.Connectivity;
 import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.KnetSettings;
+import carousel.api.knet.LinkStatistics;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathState;
 import carousel.api.knet.PeerKind;
@@ -63,6 +64,8 @@ class ReportingTest {
                 .toList();
         assertEquals(4 * 12, Collections.frequency(types, Header.TYPE_REPORT), 4);
         assertEquals(4 * 43, Collections.frequency(types, Header.TYPE_PING), 4);
+        LinkStatistics statistics = mesh.node(1).link(2, 0).statistics();
+        assertEquals(statistics.ping().txPackets() - 1, statistics.pong().rxPackets(), "only the first ping was lost");
     }
 
     @Test

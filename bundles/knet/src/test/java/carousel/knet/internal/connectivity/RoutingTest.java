@@ -2,6 +2,7 @@ package carousel.knet.internal.connectivity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.knet.ConnectivitySettings;
@@ -14,6 +15,7 @@ import carousel.knet.internal.TestCrypto;
 import carousel.knet.internal.wire.Ping;
 import carousel.knet.internal.wire.Relay;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,35 @@ class RoutingTest {
     }
 
     @Test
+    void reportsEachChangeOfReachabilityThroughARelay() {
+        Mesh mesh = Mesh.started(3, 1);
+        for (int round = 1; round <= 3; round++) {
+            mesh.drop = packet -> packet.touches(1);
+            mesh.runStalled(25_000);
+            assertEquals(round, Collections.frequency(mesh.node(1).events, "3 unreachable"));
+            mesh.drop = packet -> packet.isBetween(1, 3);
+            mesh.runStalled(3000);
+            assertTrue(mesh.delivers(1, 3, 100));
+        }
+    }
+
+    @Test
+    void needsNoRelayWhenAllLinksOfANodeRecover() {
+        Mesh mesh = Mesh.started(5, 1);
+        mesh.drop = packet -> packet.touches(1);
+        mesh.run(20_000);
+        mesh.drop = packet -> false;
+        for (int i = 0; i < 300; i++) {
+            mesh.run(10);
+            for (int peer = 2; peer <= 5; peer++) {
+                assertNotEquals(Route.RELAYED, mesh.node(1).connectivity.route(peer));
+                assertNotEquals(Route.RELAYED, mesh.node(peer).connectivity.route(1));
+            }
+        }
+        assertTrue(mesh.delivers(1, 5, 100));
+    }
+
+    @Test
     void replacesARelayThatFails() {
         Mesh mesh = Mesh.started(5, 1);
         mesh.drop = packet -> packet.isBetween(1, 5);
@@ -148,10 +179,12 @@ class RoutingTest {
         mesh.drop = packet -> packet.isBetween(1, 3);
         mesh.runStalled(5000);
         mesh.node(1).connectivity.configure(ConnectivitySettings.OFF);
+        mesh.run(1);
+        assertFalse(mesh.node(2).connectivity.isCapable(1));
+        assertFalse(mesh.node(3).connectivity.isCapable(1));
         mesh.run(10_000);
         assertEquals(Route.NONE, mesh.node(1).connectivity.route(3));
         assertEquals(Route.NONE, mesh.node(3).connectivity.route(1));
-        assertFalse(mesh.node(2).connectivity.isCapable(1));
     }
 
     @Test
