@@ -12,8 +12,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Converts a series of diagnoses to events. A fault is reported when two consecutive diagnoses have it, and cleared when
- * two consecutive ones do not, so that a ring change causes no noise. Each eviction is reported once. Not thread-safe.
+ * Converts a series of diagnoses to events. A fault is reported when two consecutive diagnoses have it, and cleared
+ * when two consecutive ones do not, so that a ring change causes no noise. Each eviction is reported once. Not
+ * thread-safe.
  */
 final class FaultTracker {
     /** The identity of a fault. It omits the evidence, which changes while the fault lasts. */

@@ -106,7 +106,8 @@ final class Outbox implements AutoCloseable {
                 && queued.program().equals(program));
         log.warn(
                 "{} connects faster than {} accepts the events, perhaps because the receiver runs it. Its events are"
-                        + " dropped for {} s. Leave \"application\" out of the receiver's events if it does not need them.",
+                        + " dropped for {} s. Leave \"application\" out of the receiver's events if it does not"
+                        + " need them.",
                 program,
                 name,
                 FloodGuard.MUTE_SECONDS);
