@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  * @param quarantineMillis how long the links of a quarantined node must be healthy the first time; 0 disables quarantine
  * @param votes the votes of every configured node, by node id
  * @param expectedVotes the votes of the whole cluster, including a quorum device. More than half of them are a majority
+ * @param hasTieBreaker whether a partition without a majority can be quorate, for example through a quorum device
  */
 public record FailoverSettings(
         boolean enabled,
@@ -20,7 +21,8 @@ public record FailoverSettings(
         long evictionMillis,
         long quarantineMillis,
         Map<Integer, Integer> votes,
-        int expectedVotes) {
+        int expectedVotes,
+        boolean hasTieBreaker) {
 
     /** The default of {@code totem.quarantine_time}. */
     public static final long DEFAULT_QUARANTINE_MILLIS = 10_000;
@@ -39,6 +41,17 @@ public record FailoverSettings(
                     + " ms, but must be at least the token timeout of " + baseTokenMillis + " ms");
         }
         votes = Map.copyOf(votes);
+    }
+
+    /** Creates settings for a cluster in which only a majority is quorate. */
+    public FailoverSettings(
+            boolean enabled,
+            long baseTokenMillis,
+            long evictionMillis,
+            long quarantineMillis,
+            Map<Integer, Integer> votes,
+            int expectedVotes) {
+        this(enabled, baseTokenMillis, evictionMillis, quarantineMillis, votes, expectedVotes, false);
     }
 
     /** Returns the default settings for a cluster in which every node has one vote. */

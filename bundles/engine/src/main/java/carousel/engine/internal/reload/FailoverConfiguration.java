@@ -29,7 +29,16 @@ final class FailoverConfiguration {
                 evictionMillis(configuration),
                 number(configuration, "totem.quarantine_time", FailoverSettings.DEFAULT_QUARANTINE_MILLIS),
                 votes,
-                expectedVotes(configuration.quorum(), votes));
+                expectedVotes(configuration.quorum(), votes),
+                hasTieBreaker(configuration.quorum()));
+    }
+
+    private static boolean hasTieBreaker(QuorumConfiguration quorum) {
+        return quorum.device() != null
+                || quorum.autoTieBreaker()
+                || quorum.lastManStanding()
+                || quorum.allowDownscale()
+                || quorum.provider() == QuorumConfiguration.Provider.YKD;
     }
 
     static ConnectivitySettings forLinks(ClusterConfiguration configuration) {

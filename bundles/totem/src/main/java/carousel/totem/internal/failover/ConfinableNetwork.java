@@ -8,7 +8,7 @@ import carousel.totem.internal.wire.MessageType;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The ring's network. During a quarantine it limits broadcasts to the members, so that no other ring starts a merge. */
+/** The ring's network, which can be limited to some recipients during a quarantine. */
 public final class ConfinableNetwork implements TotemNetwork {
     private final TotemNetwork network;
 
@@ -18,7 +18,7 @@ public final class ConfinableNetwork implements TotemNetwork {
         this.network = network;
     }
 
-    /** Limits broadcasts to a set, which is not copied, or removes the limit if it is null. */
+    /** Limits the recipients to a set, which is not copied, or removes the limit if it is null. */
     void confineTo(@Nullable NodeSet nodes) {
         recipients = nodes;
     }
@@ -40,7 +40,10 @@ public final class ConfinableNetwork implements TotemNetwork {
 
     @Override
     public void unicast(int nodeId, ByteBuffer datagram) {
-        network.unicast(nodeId, datagram);
+        NodeSet nodes = recipients;
+        if (nodes == null || nodes.contains(nodeId)) {
+            network.unicast(nodeId, datagram);
+        }
     }
 
     @Override

@@ -40,6 +40,8 @@ public final class Failover {
 
     private boolean isTokenLate;
     private long tokenSentNanos;
+    private boolean isMessageStuck;
+    private long progressAtNanos;
 
     /** Set if the quorum service denies quorum to the installed ring, whatever its votes are. */
     private boolean isQuorumDenied;
@@ -99,9 +101,9 @@ public final class Failover {
     }
 
     /** Returns how long an idle ring holds the token. With fast eviction, the token is also the heartbeat. */
-    public long holdNanos() {
+    public long holdNanos(long rotationNanos) {
         long configured = TimeUnit.MILLISECONDS.toNanos(context.settings.holdMillis());
-        return isFast ? Math.min(configured, timing().holdNanos()) : configured;
+        return isFast ? Math.min(configured, timing().holdNanos(rotationNanos)) : configured;
     }
 
     /** Records that this node has forwarded a token, or has released the one that it held. */
@@ -117,8 +119,21 @@ public final class Failover {
         scheduleCheck();
     }
 
+    /**
+     * Records at each token visit whether a message is still missing despite retransmissions. A path may drop large packets, or lose so many that no message of many fragments arrives whole.
+     */
+    public void visited(boolean isMessageStuck, long nowNanos) {
+        if (!isMessageStuck) {
+            progressAtNanos = nowNanos;
+        } else if (isEnabled()) {
+            probePaths();
+            scheduleCheck();
+        }
+        this.isMessageStuck = isMessageStuck;
+    }
+
     /** Probes the paths to all peers. The link layer limits the rate. */
-    public void probePaths() {
+    private void probePaths() {
         if (isEnabled()) {
             peers.links().probeAll();
         }
@@ -139,7 +154,7 @@ public final class Failover {
         checkedNanos = nowNanos;
         // Keeps scheduleCheck() from starting over when this check changes the ring state.
         timer.start(timing().checkNanos());
-        peers.refresh();
+        peers.refresh(isMessageStuck && nowNanos - progressAtNanos > timing().lateNanos());
         boolean wasPaused = elapsedNanos > timing().checkNanos() + timing().steadyNanos();
         if (wasPaused) {
             steadySinceNanos = nowNanos;
@@ -150,14 +165,22 @@ public final class Failover {
         quarantinedPeers.requestedReleases().toList().forEach(this::releaseByAdministrator);
         legacyQuarantine.update(wasPaused ? 0 : elapsedNanos, hasMajority());
         quarantinedPeers.update(legacyQuarantine.excluded());
+        if (!quarantine.isActive()) {
+            context.network.confineTo(legacyQuarantine.recipients());
+        }
         updateQuarantine(elapsedNanos > timing().tokenNanos() / 2);
         updateMembership(nowNanos);
         publish();
-        if (isStalled() || quarantine.isActive() || quality.isBadNow() || legacyQuarantine.isBusy()) {
+        if (isStalled() || isMessageStuck || quarantine.isActive() || quality.isBadNow() || legacyQuarantine.isBusy()) {
             probePaths();
-        } else if (!published.isDegraded() && areMembersResponsive()) {
+        } else if (!published.isDegraded() && !areNotesWanted() && areMembersResponsive()) {
             timer.cancel();
         }
+    }
+
+    private boolean areNotesWanted() {
+        return !peers.select(id -> peers.isReachable(id) && peers.note(id).wantsNotes())
+                .isEmpty();
     }
 
     private boolean isStalled() {
@@ -201,11 +224,13 @@ public final class Failover {
         boolean isForming = states.is(RingState.COMMIT) || states.is(RingState.RECOVERY);
         if (withdraw
                 || (!isForming && detector.isEvicted())
-                || (isFast && steadyNanos >= 2 * timing().checkNanos() && isIsolated(candidates))) {
+                || (peers.select(context.members, peers::isLegacy).isEmpty()
+                        && steadyNanos >= 2 * timing().checkNanos()
+                        && isIsolated(candidates))) {
             states.withdraw();
             return;
         }
-        NodeSet failed = quarantine.isActive() ? new NodeSet() : detector.quarantined(candidates);
+        NodeSet failed = quarantine.isActive() ? new NodeSet() : detector.withdrawn(candidates);
         failed.addAll(peers.select(candidates, id -> isExcluded(id) && !context.members.contains(id)));
         if (failed.isEmpty() && isFast && isStalled() && steadyNanos >= timing().steadyNanos()) {
             failed = detector.failed(candidates, isTokenOverdue());
@@ -240,6 +265,8 @@ public final class Failover {
                 isTokenOverdue(),
                 hasMajority(),
                 quality.isDegraded(),
+                quality.wantsNotes(),
+                areNotesWanted() && Math.floorMod(checkedNanos / timing().lateNanos(), 2) == 0,
                 context.installedRingId.sequence(),
                 peers.settings().evictionMillis(),
                 quarantine.holdDown().reason(),
@@ -268,7 +295,8 @@ public final class Failover {
         NodeSet silent = peers.select(lost, id -> !context.members.contains(id) && peers.isSilent(id));
         if (!peers.isMajority(lost)) {
             silent.toList().forEach(this::evicted);
-        } else if (!quarantine.isActive()) {
+        } else if (!quarantine.isActive() && !lost.allMatch(this::hasExited)) {
+            peers.select(lost, id -> !context.members.contains(id)).toList().forEach(readmission::separated);
             String cause = silent.isEmpty()
                     ? "they formed a ring without it, for example because it was paused"
                     : "node " + Integer.toUnsignedString(silent.get(0)) + " has not responded for "
@@ -279,6 +307,10 @@ public final class Failover {
         }
         publish();
         scheduleCheck();
+    }
+
+    private boolean hasExited(int nodeId) {
+        return !peers.isSilent(nodeId) && !peers.isReachable(nodeId);
     }
 
     private void evicted(int nodeId) {
@@ -292,7 +324,7 @@ public final class Failover {
         if (peers.isLegacy(nodeId)) {
             legacyQuarantine.evicted(nodeId);
         } else {
-            readmission.evicted(nodeId);
+            readmission.separated(nodeId);
         }
     }
 
@@ -310,8 +342,9 @@ public final class Failover {
         if (quarantine.isActive()) {
             return false;
         }
+        // Two sides without quorum merge as soon as they can.
         if (!isEnabled()
-                || !published.hasMajority()
+                || !(published.hasMajority() || peers.note(nodeId).hasMajority())
                 || (!peers.note(nodeId).isQuarantined() && readmission.admits(nodeId))) {
             return true;
         }
@@ -331,9 +364,7 @@ public final class Failover {
         if (quarantine.isNeededFor(proposed)) {
             quarantine.release("the other nodes need its vote for quorum");
             publish();
-            // A daemon does not wait for this node. It merges afterwards, so that the failed nodes do not return as
-            // candidates.
-            return proc.contains(context.nodeId);
+            return !isBusyEvicting(proc, failed);
         }
         // Another member of this node's minority is merging with a ring that this node must not join.
         mustWithdraw |= isCandidate;
@@ -373,7 +404,7 @@ public final class Failover {
                 && proc.contains(context.nodeId)
                 && !peers.isMajority(context.members)
                 && peers.isMajorityWithSelf(peers.select(proc, id -> !failed.contains(id)));
-        return peers.select(failed, id -> isTrusted && !context.members.contains(id));
+        return peers.select(failed, id -> isTrusted && (!context.members.contains(id) || isExcluded(id)));
     }
 
     /** Takes note of the quorum service's decision for the installed ring. */

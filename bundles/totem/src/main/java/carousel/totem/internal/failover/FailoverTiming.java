@@ -34,9 +34,10 @@ public record FailoverTiming(long tokenNanos, long evictionNanos) {
         return Math.max(tokenNanos * 10 / 42, 30 * MILLISECOND);
     }
 
-    /** Returns the maximum time that an idle ring holds the token (561 ms). It is Corosync's hold for two nodes. */
-    long holdNanos() {
-        return idleNanos() * 8 / 10 - 10 * MILLISECOND;
+    /** Returns the maximum time that an idle ring holds the token (561 ms). It is Corosync's hold for two nodes, or less if a slow rotation would make the token late. */
+    long holdNanos(long rotationNanos) {
+        return Math.max(
+                14 * MILLISECOND, Math.min(idleNanos() * 8 / 10 - 10 * MILLISECOND, idleNanos() - 2 * rotationNanos));
     }
 
     /** Returns how long this node must have run without a pause before it accuses another (300 ms). */

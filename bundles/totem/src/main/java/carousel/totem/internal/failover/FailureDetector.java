@@ -28,9 +28,13 @@ final class FailureDetector {
         NodeSet observers = peers.select(context.members, id -> candidates.contains(id) && !suspects.contains(id));
         // A side that may be quorate takes longer, so that the other side has given up its quorum by then.
         boolean isMinority = peers.isMajority(peers.select(context.members, suspects::contains));
+        // With a tie-breaker the other side could be quorate first, and it would not know this side's deadline.
+        boolean isUndecided =
+                peers.settings().hasTieBreaker() && context.members.size() > 2 && !peers.isMajorityWithSelf(observers);
         boolean mayEvict = isMinority
                 || suspects.allMatch(id -> !context.members.contains(id))
                 || (isTokenOverdue
+                        && !isUndecided
                         && observers.allMatch(id -> peers.note(id).isTokenOverdue())
                         && suspects.allMatch(id ->
                                 !context.members.contains(id) || peers.note(id).isFast()));
@@ -77,18 +81,18 @@ final class FailureDetector {
                 .isEmpty();
     }
 
-    /**
-     * Returns the candidates that will not join because they are quarantined. A member's leave message may have been
-     * lost, and another node may have become a candidate just before its quarantine.
-     */
-    NodeSet quarantined(NodeSet candidates) {
-        boolean areDispensable = peers.isMajorityWithSelf(
-                peers.select(candidates, id -> !peers.note(id).isQuarantined()));
-        return peers.select(
+    /** Returns the candidates that will not join, because they are quarantined or have left over a bad path. */
+    NodeSet withdrawn(NodeSet candidates) {
+        NodeSet withdrawn = peers.select(
                 candidates,
-                id -> peers.note(id).isQuarantined()
-                        && areDispensable
-                        && (hasLeft(id) || !context.members.contains(id)));
+                id -> context.members.contains(id)
+                        ? hasLeft(id)
+                                && (peers.note(id).isQuarantined()
+                                        || (!peers.note(id).hasMajority() && !peers.isHealthy(id)))
+                        : peers.note(id).isQuarantined());
+        boolean areDispensable = peers.isMajorityWithSelf(
+                peers.select(candidates, id -> !withdrawn.contains(id) && peers.isResponsive(id)));
+        return areDispensable ? withdrawn : new NodeSet();
     }
 
     /** A node cannot install a ring that includes this node before this node has committed to that ring. */

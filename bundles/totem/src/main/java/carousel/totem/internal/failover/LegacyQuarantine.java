@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Quarantines daemons and older nodes, which cannot hold themselves back (Q-7). The other members ignore their datagrams.
@@ -73,28 +74,45 @@ final class LegacyQuarantine {
     void update(long elapsedNanos, boolean hasMajority) {
         List<Integer> legacy = peers.select(peers::isLegacy).toList();
         suspects.keySet().retainAll(legacy);
-        if (!peers.isQuarantineEnabled() || !hasMajority) {
-            clear();
-            return;
-        }
         NodeSet witnesses = peers.select(context.members, id -> !peers.isLegacy(id) && peers.isResponsive(id));
-        boolean mayAccuse = peers.isMajorityWithSelf(peers.select(
-                witnesses, id -> peers.isHealthy(id) && peers.links().lossPercent(id) < MAX_OWN_LOSS_PERCENT));
-        for (int nodeId : legacy) {
-            judge(suspect(nodeId), mayAccuse && context.members.contains(nodeId) && isBad(nodeId), elapsedNanos);
+        if (peers.isQuarantineEnabled() && hasMajority) {
+            boolean mayAccuse = peers.isMajorityWithSelf(peers.select(
+                    witnesses, id -> peers.isHealthy(id) && peers.links().lossPercent(id) < MAX_OWN_LOSS_PERCENT));
+            for (int nodeId : legacy) {
+                judge(suspect(nodeId), mayAccuse && context.members.contains(nodeId) && isBad(nodeId), elapsedNanos);
+            }
+            suspects.forEach(this::releaseIfHealthy);
+        } else {
+            clear();
         }
-        suspects.forEach(this::releaseIfHealthy);
+        // A node outside the majority follows its verdicts, so that it does not bring an excluded node along.
+        NodeSet accusers =
+                peers.select(id -> peers.isReachable(id) && peers.note(id).hasMajority());
         Map<Integer, Accusation> accused = new TreeMap<>();
-        witnesses
-                .toList()
+        accusers.toList()
                 .forEach(id -> peers.note(id).accusations().forEach(other -> accused.put(other.nodeId(), other)));
         accusations().forEach(own -> accused.put(own.nodeId(), own));
         accused.keySet().retainAll(legacy);
         // Any other legacy node would keep inviting the excluded ones back.
-        boolean isEnforceable = peers.isMajorityWithSelf(witnesses)
-                && peers.select(id -> peers.isLegacy(id) && (context.members.contains(id) || peers.isReachable(id)))
+        boolean isEnforceable = peers.isMajorityWithSelf(hasMajority ? witnesses : accusers)
+                && legacy.stream()
+                        .filter(id -> context.members.contains(id) || peers.isReachable(id))
                         .allMatch(accused::containsKey);
         excluded = isEnforceable ? accused : Map.of();
+    }
+
+    /**
+     * Returns the nodes that may receive the ring's datagrams, or null for all. An excluded member gets none. If it
+     * received some joins and missed others, it could stay quorate for another consensus timeout.
+     */
+    @Nullable
+    NodeSet recipients() {
+        if (context.members.allMatch(id -> !isExcluded(id))) {
+            return null;
+        }
+        NodeSet recipients = peers.select(id -> !isExcluded(id));
+        recipients.add(context.nodeId);
+        return recipients;
     }
 
     /** A node that is silent for all members is not bad: it may be paused, and otherwise the timeouts evict it. */

@@ -1,5 +1,6 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 
@@ -10,10 +11,18 @@ import carousel.totem.internal.RingContext;
 final class PathQuality {
     private static final int RECOVERY_DIVISOR = 10;
 
+    /** Time counts this much more while no member can deliver anything. */
+    private static final int STUCK_WEIGHT = 3;
+
     private final RingContext context;
     private final Peers peers;
     private long badNanos;
-    private long degradedSinceNanos;
+
+    /** The part of that time since a majority last reported trouble of its own. */
+    private long blamedNanos;
+
+    private long blamedSinceNanos;
+    private boolean areOthersDegraded;
     private boolean isBadNow;
 
     PathQuality(RingContext context, Peers peers) {
@@ -25,13 +34,26 @@ final class PathQuality {
     void update(long elapsedNanos) {
         boolean wasPaused = peers.links().sinceOwnPauseNanos() < peers.timing().responsiveNanos();
         isBadNow = !wasPaused && peers.isMajority(peers.select(id -> peers.isSlow(id) || isInterrupted(id)));
-        if (isBadNow && badNanos == 0) {
-            degradedSinceNanos = context.loop.nanoTime();
+        long changeNanos = isBadNow
+                ? elapsedNanos * (peers.isMessageStuck() ? STUCK_WEIGHT : 1)
+                : -elapsedNanos / RECOVERY_DIVISOR;
+        badNanos = bounded(badNanos + changeNanos);
+        areOthersDegraded = !peers.select(id -> peers.isReachable(id)
+                        && (peers.note(id).isDegraded() || peers.note(id).quarantine() == Reason.SLOW))
+                .isEmpty();
+        if (blamedNanos == 0) {
+            blamedSinceNanos = context.loop.nanoTime();
         }
-        badNanos = isBadNow
-                ? Math.min(
-                        badNanos + elapsedNanos, limitNanos() + peers.timing().responsiveNanos())
-                : Math.max(0, badNanos - elapsedNanos / RECOVERY_DIVISOR);
+        blamedNanos = peers.isMajority(peers.select(this::mayBeFine)) ? bounded(blamedNanos + changeNanos) : 0;
+    }
+
+    private long bounded(long nanos) {
+        return Math.max(0, Math.min(nanos, limitNanos() + peers.timing().responsiveNanos()));
+    }
+
+    /** A daemon reports nothing. It counts as fine unless other Carousel nodes have the same trouble as this one. */
+    private boolean mayBeFine(int nodeId) {
+        return peers.isLegacy(nodeId) ? !areOthersDegraded : !peers.note(nodeId).isDegraded();
     }
 
     /** A silent daemon does not count, because it cannot report that it was merely paused. */
@@ -49,7 +71,13 @@ final class PathQuality {
 
     void reset() {
         badNanos = 0;
+        blamedNanos = 0;
         isBadNow = false;
+    }
+
+    /** Returns whether a verdict is near, for which {@link #isAtFault} needs current notes. */
+    boolean wantsNotes() {
+        return blamedNanos > limitNanos() / 2;
     }
 
     boolean isBadNow() {
@@ -64,19 +92,22 @@ final class PathQuality {
 
     /** Returns whether the limit is exceeded and a majority has no such problem, so that the fault is at this node. */
     boolean isAtFault() {
-        if (badNanos < limitNanos()) {
+        if (blamedNanos < limitNanos()) {
             return false;
         }
-        // Older notes may date from before a fault that affects all nodes.
-        long maxAgeNanos =
-                context.loop.nanoTime() - degradedSinceNanos - peers.timing().tokenNanos();
-        return peers.isMajority(peers.select(id -> peers.isLegacy(id)
-                ? peers.isSlow(id)
-                : peers.isReachable(id) && peers.links().noteAgeNanos(id) < maxAgeNanos && isFine(peers.note(id))));
+        return peers.isMajority(
+                peers.select(id -> mayBeFine(id) && (peers.isLegacy(id) ? peers.isSlow(id) : confirmsMajority(id))));
     }
 
-    private static boolean isFine(RingNote note) {
-        return note.hasMajority() && !note.isDegraded();
+    /** Ignores notes that may have been written before a fault that affects all nodes. */
+    private boolean confirmsMajority(int nodeId) {
+        long maxAgeNanos = context.loop.nanoTime()
+                - blamedSinceNanos
+                - peers.timing().responsiveNanos()
+                - peers.links().roundTripNanos(nodeId);
+        return peers.isReachable(nodeId)
+                && peers.links().noteAgeNanos(nodeId) < maxAgeNanos
+                && peers.note(nodeId).hasMajority();
     }
 
     /** Returns whether the paths are slow or lossy now, as opposed to repeatedly interrupted. */
@@ -88,8 +119,8 @@ final class PathQuality {
     String evidence() {
         NodeSet slow = peers.select(peers::isSlow);
         if (slow.isEmpty()) {
-            return "its paths to the majority were interrupted repeatedly, for more than " + FaultLog.seconds(badNanos)
-                    + " in total";
+            return "its paths to the majority were interrupted repeatedly, for more than "
+                    + FaultLog.seconds(blamedNanos) + " in total";
         }
         return "its paths to " + FaultLog.nodes(slow) + " delay the ring (to node "
                 + Integer.toUnsignedString(slow.get(0)) + ": " + peers.describePath(slow.get(0)) + ")";

@@ -13,8 +13,8 @@ final class Peers {
     /** The share of lost round trips that fast retransmission can no longer hide; about 45 % in each direction. */
     private static final int MAX_LOSS_PERCENT = 70;
 
-    /** The limit in a cluster with a legacy node, which stalls the ring whenever its token is lost. */
-    private static final int MAX_LEGACY_LOSS_PERCENT = 30;
+    /** The limit for a healthy path. More loss delays the ring if it has a legacy node, which retransmits its token late, or if a message of many fragments never arrives whole. */
+    private static final int MAX_HEALTHY_LOSS_PERCENT = 28;
 
     private final RingContext context;
     private final NodeSet configured = new NodeSet();
@@ -22,6 +22,7 @@ final class Peers {
     private FailoverTiming timing = FailoverTiming.of(settings);
 
     private boolean hasLegacyPeer;
+    private boolean isMessageStuck;
 
     Peers(RingContext context) {
         this.context = context;
@@ -35,7 +36,8 @@ final class Peers {
     }
 
     /** Updates what depends on all peers. Call it before each evaluation. */
-    void refresh() {
+    void refresh(boolean messageStuck) {
+        isMessageStuck = messageStuck;
         hasLegacyPeer = !select(id -> isLegacy(id) && isReachable(id)).isEmpty();
     }
 
@@ -99,14 +101,22 @@ final class Peers {
 
     /** Returns whether the path to a reachable node is so slow or lossy that it would delay the ring. */
     boolean isSlow(int nodeId) {
-        int maxLossPercent = hasLegacyPeer ? MAX_LEGACY_LOSS_PERCENT : MAX_LOSS_PERCENT;
+        int maxLossPercent = hasLegacyPeer || isMessageStuck ? MAX_HEALTHY_LOSS_PERCENT : MAX_LOSS_PERCENT;
         return isReachable(nodeId)
                 && (links().roundTripNanos(nodeId) > timing.slowNanos()
                         || links().lossPercent(nodeId) >= maxLossPercent);
     }
 
     boolean isHealthy(int nodeId) {
-        return isReachable(nodeId) && isResponsive(nodeId) && !isSlow(nodeId);
+        return isReachable(nodeId)
+                && isResponsive(nodeId)
+                && !isSlow(nodeId)
+                && links().lossPercent(nodeId) < MAX_HEALTHY_LOSS_PERCENT;
+    }
+
+    /** Returns whether a message has been missing for long, which stops all deliveries after it. */
+    boolean isMessageStuck() {
+        return isMessageStuck;
     }
 
     String describePath(int nodeId) {

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Keeps an evicted node from disturbing the majority until its path works in both directions (U-5). Otherwise each
+ * Keeps an evicted node and the majority apart until the path between them works in both directions (U-5). Otherwise each
  * datagram from a node that receives nothing would stall the ring for another eviction time.
  */
 final class Readmission {
     private final RingContext context;
     private final Peers peers;
-    private final Set<Integer> evicted = new HashSet<>();
+    private final Set<Integer> separatedFrom = new HashSet<>();
     private final Map<Integer, Long> slowSinceNanos = new HashMap<>();
 
     Readmission(RingContext context, Peers peers) {
@@ -21,19 +21,19 @@ final class Readmission {
         this.peers = peers;
     }
 
-    void evicted(int nodeId) {
-        evicted.add(nodeId);
+    void separated(int nodeId) {
+        separatedFrom.add(nodeId);
     }
 
     /** Forgets the nodes that are members again. */
     void installed() {
-        evicted.removeIf(context.members::contains);
-        slowSinceNanos.keySet().retainAll(evicted);
+        separatedFrom.removeIf(context.members::contains);
+        slowSinceNanos.keySet().retainAll(separatedFrom);
     }
 
     /** Returns whether a node may become a candidate. A slow node first gets time to quarantine itself. */
     boolean admits(int nodeId) {
-        if (!evicted.contains(nodeId) || peers.isLegacy(nodeId) || peers.isHealthy(nodeId)) {
+        if (!separatedFrom.contains(nodeId) || peers.isLegacy(nodeId) || peers.isHealthy(nodeId)) {
             return true;
         }
         if (!peers.isReachable(nodeId)) {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param isTokenOverdue whether the node has not had the token for long enough to evict a member
  * @param hasMajority whether the responsive members of the node's ring are quorate
  * @param isDegraded whether the node recently paused or had bad paths to a majority, so that it cannot judge others
+ * @param wantsNotes whether the node needs current notes to decide on its quarantine
+ * @param toggle alternates while a peer wants notes, because the link layer sends a note promptly only if it has changed
  * @param ringSequence the sequence of the node's installed ring
  * @param evictionMillis the node's own eviction time
  * @param quarantine why the node is quarantined, or null if it is not
@@ -27,6 +29,8 @@ record RingNote(
         boolean isTokenOverdue,
         boolean hasMajority,
         boolean isDegraded,
+        boolean wantsNotes,
+        boolean toggle,
         long ringSequence,
         long evictionMillis,
         @Nullable Reason quarantine,
@@ -35,7 +39,8 @@ record RingNote(
         List<Accusation> accusations) {
 
     /** Stands for a node that has published nothing. */
-    static final RingNote NONE = new RingNote(false, false, false, false, 0, 0, null, 0, List.of(), List.of());
+    static final RingNote NONE =
+            new RingNote(false, false, false, false, false, false, 0, 0, null, 0, List.of(), List.of());
 
     static final int MAX_RELEASES = 8;
     static final int MAX_ACCUSATIONS = 8;
@@ -49,6 +54,8 @@ record RingNote(
     private static final int DEGRADED = 8;
     private static final int FLAPPING = 16;
     private static final int SLOW = 32;
+    private static final int WANTS_NOTES = 64;
+    private static final int TOGGLE = 128;
 
     boolean isQuarantined() {
         return quarantine != null;
@@ -59,6 +66,8 @@ record RingNote(
                 | (isTokenOverdue ? TOKEN_OVERDUE : 0)
                 | (hasMajority ? MAJORITY : 0)
                 | (isDegraded ? DEGRADED : 0)
+                | (wantsNotes ? WANTS_NOTES : 0)
+                | (toggle ? TOGGLE : 0)
                 | flag(quarantine);
         ByteBuffer bytes = ByteBuffer.allocate(
                         HEADER_BYTES + Integer.BYTES * releases.size() + ACCUSATION_BYTES * accusations.size())
@@ -115,6 +124,8 @@ record RingNote(
                 (flags & TOKEN_OVERDUE) != 0,
                 (flags & MAJORITY) != 0,
                 (flags & DEGRADED) != 0,
+                (flags & WANTS_NOTES) != 0,
+                (flags & TOGGLE) != 0,
                 ringSequence,
                 evictionMillis,
                 reason(flags),

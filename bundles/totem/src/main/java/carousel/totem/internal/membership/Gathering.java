@@ -198,13 +198,21 @@ public final class Gathering {
             case OPERATIONAL ->
                 // J-1: ignore a join that lists this node as failed, and a member's late join from before this ring.
                 !theirFailed.contains(context.nodeId) && !(isOld && context.members.contains(sender));
-            case GATHER -> true;
+            case GATHER -> !isOutdatedAccusation(sender, ringSequence);
             // J-2, J-6: only joins from the new ring's members count, and stale ones only if they add a candidate.
             case COMMIT ->
                 (!isOld || (sender != context.nodeId && namesFurtherCandidate()))
                         && context.newMembers.contains(sender);
             case RECOVERY -> !isOld && context.newMembers.contains(sender); // J-2: current joins of new members only
         };
+    }
+
+    /** Returns whether a member's join with a failed list was delayed since before the installed ring (U-7). */
+    private boolean isOutdatedAccusation(int sender, long ringSequence) {
+        return states.failover().isEnabled()
+                && !theirFailed.isEmpty()
+                && context.members.contains(sender)
+                && Long.compareUnsigned(ringSequence, context.installedRingId.sequence()) < 0;
     }
 
     /**

@@ -159,9 +159,7 @@ public final class TokenPassing {
         updateAru(token, window); // T-11: lower or advance the token's aru
         boolean isAruUnchanged = OrfToken.aru(token, 0) == previousAru && OrfToken.aruAddr(token, 0) != 0;
         aruCount = isAruUnchanged ? aruCount + 1 : 0;
-        if (aruCount > 2 * context.settings.missCountConst()) {
-            states.failover().probePaths(); // retransmissions do not arrive either, so a path may drop large packets
-        }
+        states.failover().visited(aruCount > 2 * context.settings.missCountConst(), nowNanos);
         if (hasFailedToReceive(token)) { // T-12: this node must leave the ring
             RingContext.LOG.error("FAILED TO RECEIVE");
             states.gathering().reportFailedToReceive();

@@ -101,6 +101,10 @@ final class TokenRetransmission {
         }
     }
 
+    long rotationNanos() {
+        return rotationNanos;
+    }
+
     void cancel() {
         timer.cancel();
         isMeasuring = false;

@@ -75,7 +75,7 @@ public final class TokenTimers {
 
     /** Starts the hold timer. When it expires, the token of the idle ring makes one rotation (H-1). */
     void startHold() {
-        hold.start(states.failover().holdNanos());
+        hold.start(states.failover().holdNanos(retransmission.rotationNanos()));
     }
 
     void stopHold() {

@@ -238,4 +238,46 @@ class FailoverTest {
                 FailoverStatus.Mode.COROSYNC,
                 cluster.node(1).totem.failoverStatus().mode());
     }
+
+    @Test
+    void Q2_pausesOfTheMajorityDoNotQuarantineTheRunningNode() {
+        TestCluster cluster = new TestCluster(3);
+        cluster.node(3).rings.clear();
+        for (int i = 0; i < 5; i++) {
+            cluster.node(1).isPaused = true;
+            cluster.node(2).isPaused = true;
+            cluster.runMillis(2500);
+            cluster.node(1).isPaused = false;
+            cluster.node(2).isPaused = false;
+            cluster.runMillis(1000);
+        }
+        cluster.runMillis(15_000);
+
+        assertEquals(List.of(), cluster.node(3).rings);
+    }
+
+    @Test
+    void Q2_uniformLossAmongDaemonsQuarantinesNoNode() {
+        TestCluster cluster = new TestCluster(5, 1, 2, 3);
+        cluster.node(1).rings.clear();
+        for (int id = 1; id <= 5; id++) {
+            cluster.node(id).lossPercent = 40;
+        }
+        cluster.runMillis(20_000);
+
+        assertEquals(List.of(), cluster.node(1).rings);
+    }
+
+    @Test
+    void U2_sideThatNeedsATieBreakerWaitsForCorosyncsTimeouts() {
+        TestCluster cluster = new TestCluster(4);
+        FailoverSettings usual = FailoverSettings.defaults(3000, List.of(1, 2, 3, 4));
+        for (int id = 1; id <= 4; id++) {
+            cluster.node(id).totem.setFailover(new FailoverSettings(true, 3000, 3000, 0, usual.votes(), 4, true));
+        }
+        cluster.node(3).isCut = true;
+        cluster.node(4).isCut = true;
+
+        assertBetween(4300 + 5160 - 700, 4300 + 5160 + 200, cluster.millisUntilSize(1, 2));
+    }
 }

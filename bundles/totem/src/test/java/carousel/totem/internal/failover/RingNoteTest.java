@@ -16,6 +16,8 @@ class RingNoteTest {
             false,
             true,
             false,
+            false,
+            true,
             -2,
             3000,
             Reason.SLOW,

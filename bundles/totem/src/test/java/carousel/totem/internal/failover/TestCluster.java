@@ -84,6 +84,7 @@ final class TestCluster {
         private final int id;
         private final boolean isCapable;
         private final ManualLoop loop = new ManualLoop();
+        private long resumedAtMillis = -1;
         private final List<Runnable> inbox = new ArrayList<>();
         private final Map<Integer, Long> answeredAtMillis = new HashMap<>();
         private final Map<Integer, Long> noteAtMillis = new HashMap<>();
@@ -99,6 +100,7 @@ final class TestCluster {
         private void step() {
             if (isPaused) {
                 loop.sleepMillis(STEP_MILLIS);
+                resumedAtMillis = nowMillis;
                 return;
             }
             for (Member peer : members) {
@@ -168,6 +170,11 @@ final class TestCluster {
         @Override
         public int lossPercent(int hostId) {
             return Math.max(lossPercent, node(hostId).lossPercent);
+        }
+
+        @Override
+        public long sinceOwnPauseNanos() {
+            return resumedAtMillis < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(nowMillis - resumedAtMillis);
         }
 
         @Override
