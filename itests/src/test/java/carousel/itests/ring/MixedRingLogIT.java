@@ -43,7 +43,8 @@ class MixedRingLogIT {
     void form() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 2, 1, "--links", "2", "--token", "2000", "--nodes", "4", "--slots", "3,4");
+        // Adaptive failure detection logs additional lines, and reacts to a failed link before the daemon does.
+ ring = new NamespaceRing(folder, 2, 1, "--links", "2", "--token", "2000", "--nodes", "4", "--slots", "3,4", "--set", "totem.failure_detection=corosync");
     }
 
     @AfterEach
@@ -75,11 +76,11 @@ class MixedRingLogIT {
     private void awaitPathsSearched(int node, int... others) throws InterruptedException {
         for (int other : others) {
             for (int link = 0; link < 2; link++) {
-                String told = "PMTUD link change for host: " + other + " link: " + link + " from";
+                String line = "PMTUD link change for host: " + other + " link: " + link + " from";
                 Await.until(
-                        "node " + node + " tells: " + told,
+                        "node " + node + " logs: " + line,
                         NamespaceRing.PATIENCE,
-                        () -> ring.logFile(node).contains(told));
+                        () -> ring.logFile(node).contains(line));
             }
         }
     }
@@ -152,7 +153,7 @@ class MixedRingLogIT {
     private void daemonStops() throws Exception {
         ring.cluster().run("stop", "2");
         ring.awaitRing(1, 3);
-        assertLeftWithAWord(log, 2);
+        assertLeftCleanly(log, 2);
         ring.start(2);
         ring.awaitRing(1, 2, 3);
         assertNodeTwoJoined();
@@ -162,17 +163,17 @@ class MixedRingLogIT {
         RingLog daemons = new RingLog(ring, 1, 2);
         assertEquals(0, ring.node(3).stop(), () -> ring.node(3).log());
         ring.awaitRing(1, 2);
-        assertLeftWithAWord(daemons, 3);
+        assertLeftCleanly(daemons, 3);
     }
 
-    private static void assertLeftWithAWord(RingLog log, int node) throws Exception {
-        Set<String> said = log.assertSame(
+    private static void assertLeftCleanly(RingLog log, int node) throws Exception {
+        Set<String> logged = log.assertSame(
                 BEST_LINK,
                 "warning [KNET  ] host: host: " + node + " has no active links",
                 "notice  [TOTEM ] A new membership (R) was formed. Members left: " + node,
                 "notice  [QUORUM] Sync left[1]: " + node,
                 "notice  [MAIN  ] Completed service synchronization, ready to provide service.");
         assertTrue(
-                said.stream().noneMatch(line -> line.contains("Failed to receive the leave message")), said::toString);
+                logged.stream().noneMatch(line -> line.contains("Failed to receive the leave message")), logged::toString);
     }
 }

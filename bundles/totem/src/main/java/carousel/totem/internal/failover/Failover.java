@@ -233,7 +233,7 @@ public final class Failover {
         NodeSet failed = quarantine.isActive() ? new NodeSet() : detector.withdrawn(candidates);
         failed.addAll(peers.select(candidates, id -> isExcluded(id) && !context.members.contains(id)));
         if (failed.isEmpty() && isFast && isStalled() && steadyNanos >= timing().steadyNanos()) {
-            failed = detector.failed(candidates, isTokenOverdue());
+            failed = detector.failed(candidates, isTokenOverdue(0));
         }
         if (!failed.isEmpty()) {
             states.gathering().fail(failed, GatherReason.MEMBERS_UNRESPONSIVE);
@@ -250,9 +250,10 @@ public final class Failover {
     /**
      * Returns whether this node's successor, if it was cut off after it received the token, has had time to notice that
      * and to wait for the eviction time itself.
+     *
+     * @param leadNanos how much earlier to return true, which compensates for the time that a note takes to be sent
      */
-    private boolean isTokenOverdue() {
-        return isStalled() && checkedNanos - tokenSentNanos >= timing().idleNanos() + timing().evictionNanos();
+    private boolean isTokenOverdue(long leadNanos) { return isStalled() && checkedNanos + leadNanos - tokenSentNanos >= timing().idleNanos() + timing().evictionNanos();
     }
 
     private boolean hasMajority() {
@@ -261,8 +262,7 @@ public final class Failover {
 
     private void publish() {
         RingNote note = new RingNote(
-                isFast,
-                isTokenOverdue(),
+                isFast, isTokenOverdue(timing().lateNanos()),
                 hasMajority(),
                 quality.isDegraded(),
                 quality.wantsNotes(),

@@ -11,7 +11,7 @@ import java.util.function.IntPredicate;
 /** Interprets the link layer's measurements of the other nodes, and counts their votes. */
 final class Peers {
     /** The share of lost round trips that fast retransmission can no longer hide; about 45 % in each direction. */
-    private static final int MAX_LOSS_PERCENT = 70;
+    static final int MAX_LOSS_PERCENT = 70;
 
     /** The limit for a healthy path. More loss delays the ring if it has a legacy node, which retransmits its token late, or if a message of many fragments never arrives whole. */
     private static final int MAX_HEALTHY_LOSS_PERCENT = 28;
