@@ -253,7 +253,9 @@ public final class Failover {
      *
      * @param leadNanos how much earlier to return true, which compensates for the time that a note takes to be sent
      */
-    private boolean isTokenOverdue(long leadNanos) { return isStalled() && checkedNanos + leadNanos - tokenSentNanos >= timing().idleNanos() + timing().evictionNanos();
+    private boolean isTokenOverdue(long leadNanos) {
+        return isStalled()
+                && checkedNanos + leadNanos - tokenSentNanos >= timing().idleNanos() + timing().evictionNanos();
     }
 
     private boolean hasMajority() {
@@ -262,7 +264,8 @@ public final class Failover {
 
     private void publish() {
         RingNote note = new RingNote(
-                isFast, isTokenOverdue(timing().lateNanos()),
+                isFast,
+                isTokenOverdue(timing().lateNanos()),
                 hasMajority(),
                 quality.isDegraded(),
                 quality.wantsNotes(),

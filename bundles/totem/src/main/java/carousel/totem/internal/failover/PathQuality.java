@@ -60,7 +60,8 @@ final class PathQuality {
     private boolean isInterrupted(int nodeId) {
         return context.members.contains(nodeId)
                 && !peers.isLegacy(nodeId)
-                && (peers.links().unansweredNanos(nodeId) > peers.timing().slowNanos() || peers.links().lossPercent(nodeId) >= Peers.MAX_LOSS_PERCENT);
+                && (peers.links().unansweredNanos(nodeId) > peers.timing().slowNanos()
+                        || peers.links().lossPercent(nodeId) >= Peers.MAX_LOSS_PERCENT);
     }
 
     /** Longer than any single outage that does not end in an eviction. */
