@@ -51,7 +51,9 @@ class TimeTest extends Scenario {
             files.filter(file -> file.toString().endsWith(".class")).forEach(file -> {
                 read[0]++;
                 try {
-                    String constants = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
+                    // A Duration is only an amount of time, and cannot read a clock.
+                    String constants = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1)
+                            .replace("java/time/Duration", "");
                     for (String clock : clocks) {
                         assertFalse(constants.contains(clock), file + " mentions " + clock);
                     }
