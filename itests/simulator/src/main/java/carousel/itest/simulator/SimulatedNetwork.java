@@ -16,7 +16,6 @@ public final class SimulatedNetwork {
     private static final int NO_LINK_LAYER = -1;
 
     private static final byte[] ICMP = {};
-    private static final double MAX_TOLERATED_LOSS = 0.05;
     private static final long MAX_TOLERATED_DELAY_NANOS = 30_000_000;
 
     /** The faults of single paths. */
@@ -237,9 +236,9 @@ public final class SimulatedNetwork {
         return false;
     }
 
-    /** Returns whether the loss or delay on all paths is more than a cluster has to tolerate without an eviction. */
-    public boolean isImpairedEverywhere() {
-        return loss + corruption > MAX_TOLERATED_LOSS
+    /** Returns whether all paths lose more than this share of their datagrams, or are slower than a LAN may be. */
+    public boolean isImpairedEverywhere(double toleratedLoss) {
+        return loss + corruption > toleratedLoss
                 || maxDelayNanos + (reordering > 0 ? reorderNanos : 0) > MAX_TOLERATED_DELAY_NANOS;
     }
 

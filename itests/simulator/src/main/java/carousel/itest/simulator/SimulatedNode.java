@@ -1,9 +1,5 @@
 package carousel.itest.simulator;
 
-import carousel.totem.internal.wire.Header;
-import carousel.totem.internal.wire.MessageType;
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.Knet;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
@@ -12,7 +8,6 @@ import carousel.api.totem.RingStore;
 import carousel.api.totem.Totem;
 import carousel.api.totem.TotemFactory;
 import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.check.Checker;
 import carousel.itest.simulator.check.NodeLog;
@@ -102,7 +97,8 @@ public final class SimulatedNode implements TotemListener {
 
     /** Throws an IllegalArgumentException when the member would not take its settings. */
     void checkSettings() {
-        factory.open(settings, loop, new Port(null), new Disk(), this).close();
+        factory.open(settings, loop, new NodeNetwork(simulation, this, null), new Disk(), this)
+                .close();
     }
 
     /** Starts the node, or starts it again. */
@@ -133,7 +129,7 @@ public final class SimulatedNode implements TotemListener {
             startWithLinks(layer);
             return;
         }
-        Totem made = factory.open(settings, loop, new Port(null), new Disk(), this);
+        Totem made = factory.open(settings, loop, new NodeNetwork(simulation, this, null), new Disk(), this);
         totem = made;
         loop.execute(made::start);
     }
@@ -141,7 +137,7 @@ public final class SimulatedNode implements TotemListener {
     private void startWithLinks(LinkLayer layer) {
         loop.stepClock(id % 2 == 0 ? CLOCK_SPREAD_NANOS / id : -CLOCK_SPREAD_NANOS / id);
         NodeLinks opened = new NodeLinks(simulation, this, loop, layer);
-        Totem made = factory.open(settings, loop, new Port(opened.knet), new Disk(), this);
+        Totem made = factory.open(settings, loop, new NodeNetwork(simulation, this, opened.knet), new Disk(), this);
         links = opened;
         totem = made;
         loop.execute(() -> opened.open(made, settings.tokenMillis()));
@@ -491,51 +487,6 @@ public final class SimulatedNode implements TotemListener {
     public void failed(Throwable cause) {
         failure = cause;
         throw checker.failed(log, cause);
-    }
-
-    /** Passes the member's datagrams to the checker, and then to knet or directly to the network. */
-    private final class Port implements TotemNetwork {
-        private final @Nullable Knet knet;
-
-        Port(@Nullable Knet knet) {
-            this.knet = knet;
-        }
-
-        @Override
-        public Connectivity connectivity() {
-            return knet == null ? Connectivity.NONE : knet.connectivity();
-        }
-
-        @Override
-        public void broadcast(ByteBuffer datagram, boolean loopback) {
-            byte[] bytes = copy(datagram);
-            simulation.sent(SimulatedNode.this, bytes);
-            if (knet == null) {
-                simulation.network.broadcast(SimulatedNode.this, bytes, loopback);
-            } else {
-                knet.broadcast(datagram, loopback);
-            }
-        }
-
-        @Override
-        public void unicast(int nodeId, ByteBuffer datagram) {
-            byte[] bytes = copy(datagram);
-            // A quarantined node broadcasts by sending a copy to each member. The checker must count only one.
-            if (nodeId == id || Header.type(SimulatedNetwork.littleEndian(bytes), 0) != MessageType.MCAST) {
-                simulation.sent(SimulatedNode.this, bytes);
-            }
-            if (knet == null) {
-                simulation.network.unicast(SimulatedNode.this, nodeId, bytes);
-            } else {
-                knet.unicast(nodeId, datagram);
-            }
-        }
-
-        private static byte[] copy(ByteBuffer datagram) {
-            byte[] bytes = new byte[datagram.remaining()];
-            datagram.get(datagram.position(), bytes);
-            return bytes;
-        }
     }
 
     /** The file of the ring sequence. */

@@ -33,7 +33,7 @@ public final class FailoverChecker implements RunObserver {
         this.simulation = simulation;
         this.layer = layer;
         this.settings = settings;
-        history = new FaultHistory(simulation, layer.links(), layer.baseTokenMillis(), settings.tokenMillis());
+        history = new FaultHistory(simulation, layer, settings);
     }
 
     /** Begins to check a simulation whose nodes have all been added. */
@@ -87,9 +87,8 @@ public final class FailoverChecker implements RunObserver {
                 || !history.blameless().contains(node)) {
             return;
         }
-        String reason = history.pauseMillis(node) > 0
-                ? "none of its pauses reached the token timeout of " + layer.baseTokenMillis() + " ms"
-                : "it had no fault";
+        String reason =
+                history.pauseMillis(node) > 0 ? "none of its pauses reached the token timeout" : "it had no fault";
         throw violation("W-1: node %d %s ring %s of %s, but %s", node.id(), event, ring.ring(), ring.members(), reason);
     }
 

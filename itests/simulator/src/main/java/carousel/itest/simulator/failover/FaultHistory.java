@@ -1,5 +1,7 @@
 package carousel.itest.simulator.failover;
 
+import carousel.api.totem.TotemSettings;
+import carousel.itest.simulator.LinkLayer;
 import carousel.itest.simulator.PathFaults.Quality;
 import carousel.itest.simulator.SimulatedNetwork;
 import carousel.itest.simulator.SimulatedNode;
@@ -19,13 +21,17 @@ final class FaultHistory {
     /** A node that resumes this shortly before the token timeout may be unable to answer in time. */
     private static final long RESUME_MILLIS = 300;
 
+    /** The uniform loss that is not a fault. Corosync's timing tolerates none, because a lost ping takes a link down. */
+    private static final double TOLERATED_LOSS = 0.05;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Simulation simulation;
     private final List<SimulatedNode> nodes;
     private final int links;
-    private final long baseTokenMillis;
+    private final long toleratedPauseMillis;
     private final long linkUpMillis;
+    private final double toleratedLoss;
     private final long[] pausedSinceMillis;
     private final int[] incarnations;
     private final BitSet stopped = new BitSet();
@@ -46,12 +52,14 @@ final class FaultHistory {
     private BitSet healthyNow = new BitSet();
     private BitSet healthyThroughout = new BitSet();
 
-    /** @param linkUpMillis how long a link may need to come up again after a fault */
-    FaultHistory(Simulation simulation, int links, long baseTokenMillis, long linkUpMillis) {
+    FaultHistory(Simulation simulation, LinkLayer layer, TotemSettings settings) {
         this.simulation = simulation;
-        this.links = links;
-        this.baseTokenMillis = baseTokenMillis;
-        this.linkUpMillis = linkUpMillis;
+        links = layer.links();
+        // With explicit timeouts, Corosync's timers can evict first. They start at the last token, before the pause.
+        toleratedPauseMillis =
+                Math.max(layer.baseTokenMillis(), layer.evictionMillis() - settings.tokenRetransmitMillis());
+        toleratedLoss = layer.daemons().isEmpty() ? TOLERATED_LOSS : 0;
+        linkUpMillis = settings.tokenMillis();
         nodes = List.copyOf(simulation.nodes());
         pausedSinceMillis = new long[nodes.size()];
         Arrays.fill(pausedSinceMillis, NEVER);
@@ -107,7 +115,7 @@ final class FaultHistory {
             } else if (!node.isPaused() && pausedSinceMillis[i] != NEVER) {
                 long millis = now - pausedSinceMillis[i];
                 totalPauseMillis[i] += Math.max(1, millis);
-                longPauses.set(i, longPauses.get(i) || millis > baseTokenMillis - RESUME_MILLIS);
+                longPauses.set(i, longPauses.get(i) || millis > toleratedPauseMillis - RESUME_MILLIS);
                 pausedSinceMillis[i] = NEVER;
                 isOutdated = true;
             }
@@ -163,11 +171,11 @@ final class FaultHistory {
         Quality there = network.paths.quality(first.id(), second.id(), links);
         Quality back = network.paths.quality(second.id(), first.id(), links);
         Quality worse = there.compareTo(back) > 0 ? there : back;
-        return worse == Quality.HEALTHY && network.isImpairedEverywhere() ? Quality.IMPAIRED : worse;
+        return worse == Quality.HEALTHY && network.isImpairedEverywhere(toleratedLoss) ? Quality.IMPAIRED : worse;
     }
 
     boolean hasNetworkFault() {
-        return simulation.network.paths.exist() || simulation.network.isImpairedEverywhere();
+        return simulation.network.paths.exist() || simulation.network.isImpairedEverywhere(toleratedLoss);
     }
 
     private boolean isAnyPaused() {
@@ -188,7 +196,7 @@ final class FaultHistory {
     List<SimulatedNode> blameless() {
         FaultGraph graph = copy(recorded);
         for (int node = 0; node < nodes.size(); node++) {
-            if (longPauses.get(node) || simulation.nowMillis() - baseTokenMillis >= pausedSinceMillis[node]) {
+            if (longPauses.get(node) || simulation.nowMillis() - toleratedPauseMillis >= pausedSinceMillis[node]) {
                 graph.addNode(node);
             }
         }

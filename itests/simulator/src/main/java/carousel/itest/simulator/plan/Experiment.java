@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a plan: the faults first, then everything is mended and the nodes must find together (E-23), then they must stay together
- * (E-24), and in the end nothing may be missing.
+ * Runs a plan. After its faults, everything is repaired. The nodes must then form one ring (E-23), keep it (E-24), and
+ * deliver every message.
  */
 public final class Experiment {
     private static final int MAX_START_MILLIS = 500;
@@ -37,7 +37,7 @@ public final class Experiment {
     /** For the backlog of long messages to be sent. */
     private static final int MAX_DRAIN_MILLIS = 120_000;
 
-    /** What remains of the duration for the nodes to come together and to stay together. */
+    /** The part of the duration that has no random faults. */
     private static final int FAULTLESS_MILLIS = 5000;
 
     private static final int CLOCK_STEP_MILLIS = 3_600_000;
@@ -53,12 +53,12 @@ public final class Experiment {
     private long faultyMillis;
     private long convergenceMillis;
 
-    /** An experiment that has not begun. */
+    /** Prepares an experiment. */
     public Experiment(Plan plan, long seed, TotemFactory factory) {
         this(plan, seed, factory, VoteCounter::real);
     }
 
-    /** An experiment whose nodes count votes with something else. */
+    /** Prepares an experiment whose nodes use another implementation of the quorum service. */
     public Experiment(Plan plan, long seed, TotemFactory factory, Supplier<VoteCounter> counters) {
         this.plan = plan;
         simulation = new Simulation(seed, factory);
@@ -107,17 +107,17 @@ public final class Experiment {
         return this;
     }
 
-    /** Where it runs. */
+    /** Returns the simulation. */
     public Simulation simulation() {
         return simulation;
     }
 
-    /** How long the scenario lasts, the time to come together at the end not counted. */
+    /** Returns the duration of the scenario, without the final phases. */
     public long durationMillis() {
         return plan.durationMillis();
     }
 
-    /** Whether the scenario tells what goes on. */
+    /** Returns whether the scenario has a {@code tell} action. */
     public boolean hasNarration() {
         return plan.steps().stream().anyMatch(step -> step.action() instanceof Action.Tell);
     }
@@ -127,7 +127,7 @@ public final class Experiment {
         return actions;
     }
 
-    /** How long the nodes took to come together in the end. */
+    /** Returns how long the nodes took to form one ring after the final repair. */
     public long convergenceMillis() {
         return convergenceMillis;
     }
@@ -180,7 +180,7 @@ public final class Experiment {
         }
     }
 
-    /** E-23. */
+    /** Repairs all faults and checks that the nodes form one ring (E-23). */
     private void repairAndConverge() {
         apply(new Action.Mend());
         apply(new Action.Start(Action.ANY, false));
@@ -196,7 +196,7 @@ public final class Experiment {
                 () -> simulation.nodes().stream().noneMatch(SimulatedNode::isPaused));
         if (!simulation.checker.areContentsIntact()) {
             simulation.runMillis(
-                    boundMillis()); // a token that was changed unnoticed may have stalled the ring for good
+                    boundMillis()); // a token that was changed unnoticed may have stalled the ring permanently
             return;
         }
         convergenceMillis = simulation.runUntilOneView(boundMillis());
@@ -206,7 +206,7 @@ public final class Experiment {
         simulation.runUntilOneRing(MAX_DRAIN_MILLIS);
     }
 
-    /** E-24, under load and with clocks that step. */
+    /** Checks that the ring stays stable under load and while the clocks step (E-24). */
     private void checkStability() {
         simulation.checker.stable(true);
         traffic = true;
@@ -219,7 +219,7 @@ public final class Experiment {
         simulation.runMillis(STABLE_MILLIS);
         traffic = false;
         simulation.runUntilOneRing(MAX_DRAIN_MILLIS);
-        simulation.runMillis(SETTLE_MILLIS); // for the last messages to come to everybody
+        simulation.runMillis(SETTLE_MILLIS); // lets the last messages reach all nodes
     }
 
     /** Checklist 3: a round of consensus for each node that is found silent, a lost token for each failed attempt. */
@@ -284,7 +284,7 @@ public final class Experiment {
         });
     }
 
-    /** E-23 for those that run, while others are dead: then the faults go on. */
+    /** Waits until the running nodes have one ring (E-23), and then resumes the random faults. */
     private void awaitOneRing(MixedFaults faults, long sinceMillis) {
         boolean paused = simulation.nodes().stream().anyMatch(SimulatedNode::isPaused);
         long since = sinceMillis < 0 && !paused ? simulation.nowMillis() : sinceMillis;
@@ -333,6 +333,8 @@ public final class Experiment {
         actions.merge(blank < 0 ? text : text.substring(0, blank), 1, Integer::sum);
         simulation.note(0, text);
         action.apply(simulation);
-        simulation.faultsChanged();
+        if (!(action instanceof Action.Send)) {
+            simulation.faultsChanged();
+        }
     }
 }

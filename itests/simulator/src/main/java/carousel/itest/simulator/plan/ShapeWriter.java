@@ -67,6 +67,10 @@ public final class ShapeWriter {
         if (random.nextInt(4) == 0) {
             lines.add("set quarantine_time 60000");
         }
+        if (random.nextInt(8) == 0) {
+            lines.add(
+                    oneOf("set token_coefficient 0", "set token_coefficient 300", "set consensus " + 2 * tokenMillis));
+        }
         lines.add(oneOf("traffic none", "traffic 0.1/s", "traffic 2/s", "traffic 2/s 16..4000"));
         lines.add(oneOf("delay uniform 0.5..1 ms", "delay exponential 0.5..4 ms", "delay normal 2..8 ms"));
         if (random.nextInt(5) == 0) {
@@ -120,6 +124,12 @@ public final class ShapeWriter {
             case LARGE_NODE -> around(from, "blackhole " + vary(1000, 600, 1400), victim);
             case FLAP -> flap(victim, from, to);
             case LOSSY -> around(from, "loss " + vary(30, 10, 70) + "%", victim);
+            case LOSSY_BULK -> {
+                around(from, "loss " + vary(30, 10, 70) + "%", victim);
+                for (long time = from; time < to; time += 1000) {
+                    at(time, "send " + victim + " 60000");
+                }
+            }
             case SLOW -> {
                 long millis = vary(1500, 100, tokenMillis);
                 at(from, "slow " + victim + " " + millis + ".." + 2 * millis + " ms");
@@ -128,6 +138,7 @@ public final class ShapeWriter {
             case IN_COMMIT -> duringRingChange(from, victim, witness, "commit", second);
             case IN_RECOVERY -> duringRingChange(from, victim, witness, "recovery", second);
             case PAUSE -> at(from, "pause " + victim + " " + vary(2500, tokenMillis / 4, tokenMillis) + " ms");
+            case STUTTER -> stutter(varies ? nodes : List.of(victim), from, to);
             case LONG_PAUSE -> at(from, "pause " + victim + " " + vary(10_000, tokenMillis, 4 * tokenMillis) + " ms");
             case UNPLUG -> at(from, "unplug " + victim + " link 0");
             case DISABLE -> {
@@ -144,6 +155,18 @@ public final class ShapeWriter {
             at(time, "partition " + victim);
             time += vary(9000, tokenMillis / 4, 3 * tokenMillis);
             at(Math.min(time, to), "heal");
+        }
+    }
+
+    /** Pauses nodes again and again, each time for less than the token timeout. */
+    private void stutter(List<Integer> victims, long from, long to) {
+        List<Integer> some = victims.subList(0, 1 + random.nextInt(victims.size()));
+        for (int victim : some) {
+            for (long time = from; time < to; time += vary(12_000, tokenMillis / 20, tokenMillis)) {
+                long millis = vary(2000, tokenMillis / 10, tokenMillis * 2 / 3);
+                at(time, "pause " + victim + " " + millis + " ms");
+                time += millis;
+            }
         }
     }
 

@@ -50,6 +50,11 @@ class SimulateCommandTest {
                     --seeds 2 --log x|--log and --svg cannot be combined with --seeds
                     --scenario /nonexistent|the scenario /nonexistent cannot be read
                     --no-faults --scenario /nonexistent|--no-faults cannot be combined with --scenario
+                    --daemons 1|--daemons requires --links, --fault or --fault-table
+                    --fault two --nodes 3|the fault two needs at least 5 nodes
+                    --fault pair --daemons 6|"daemons": there is no node 6
+                    --fault pair,flap|more than one --fault requires --fault-table
+                    --links --nodes 2|--links and --fault need at least 3 nodes
                     --foo|Unknown option: '--foo'
                     """)
     void reportsUsageErrorsWithStatus2(String arguments, String message) {

@@ -3,7 +3,9 @@ package carousel.itest.simulator.plan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import carousel.itest.simulator.LinkLayer;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +34,12 @@ class PlanReaderTest {
                 "duplicate 10% x3",
                 "reorder 30% 50 ms",
                 "delay exponential 0.2..3.5 ms",
+                "poweroff 2",
+                "separate 1 | 2 3",
+                "slow 3 1500..3000 ms",
+                "blackhole 1000",
+                "blackhole 600 from 1 to 2",
+                "when 1 commit partition 2 | 3",
                 "corrupt 1%",
                 "corrupt 0.1% anywhere",
                 "tell the ring has been idle, so far"
@@ -39,6 +47,18 @@ class PlanReaderTest {
     void printsEachActionAsItWasParsed(String text) throws PlanFormatException {
         Plan plan = PlanReader.read(List.of("at 1 " + text), 0, 0);
         assertEquals(text, plan.steps().get(0).action().toString());
+    }
+
+    @Test
+    void derivesTheTimesOfTheLinkLayerLikeTheEngine() throws PlanFormatException {
+        Plan plan = PlanReader.read(List.of("nodes 5", "links 2", "daemons 4 5", "set token 1000"), 0, 0);
+        assertEquals(new LinkLayer(2, Set.of(4, 5), 1000, 1000, 10_000), plan.linkLayer());
+        assertEquals(2950, plan.nodes().get(0).tokenMillis());
+
+        List<String> explicit = List.of("nodes 5", "links 1", "set token_coefficient 100", "set consensus 4000");
+        assertEquals(
+                new LinkLayer(1, Set.of(), 3000, 7300, 10_000),
+                PlanReader.read(explicit, 0, 0).linkLayer());
     }
 
     @Test
@@ -97,6 +117,10 @@ class PlanReaderTest {
                     set tokn 5|line 1: unknown setting "tokn"
                     set token five|line 1: token is "five", not a whole number
                     traffic 5|line 1: "5" is not a rate such as 20/s
+                    daemons 1|"daemons" needs the link layer; add "links 1"
+                    probe 4 64|"probe": there is no node 4
+                    at 5 unplug 1 link 1|"unplug 1 link 1" needs "links 2" or more
+                    at 5 when 1 idle heal|line 1: unknown state "idle"; use operational, gather, commit or recovery
                     at 5 crash 4|"crash 4": there is no node 4
                     """)
     void reportsSyntaxErrors(String line, String message) {

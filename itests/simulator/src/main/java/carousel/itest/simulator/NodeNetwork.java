@@ -1,0 +1,58 @@
+package carousel.itest.simulator;
+
+import carousel.api.knet.Connectivity;
+import carousel.api.knet.Knet;
+import carousel.api.totem.TotemNetwork;
+import carousel.totem.internal.wire.Header;
+import carousel.totem.internal.wire.MessageType;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Passes a ring member's datagrams to the checker, and then to knet or directly to the network. */
+final class NodeNetwork implements TotemNetwork {
+    private final Simulation simulation;
+    private final SimulatedNode node;
+    private final @Nullable Knet knet;
+
+    NodeNetwork(Simulation simulation, SimulatedNode node, @Nullable Knet knet) {
+        this.simulation = simulation;
+        this.node = node;
+        this.knet = knet;
+    }
+
+    @Override
+    public Connectivity connectivity() {
+        return knet == null ? Connectivity.NONE : knet.connectivity();
+    }
+
+    @Override
+    public void broadcast(ByteBuffer datagram, boolean loopback) {
+        byte[] bytes = copy(datagram);
+        simulation.sent(node, bytes);
+        if (knet == null) {
+            simulation.network.broadcast(node, bytes, loopback);
+        } else {
+            knet.broadcast(datagram, loopback);
+        }
+    }
+
+    @Override
+    public void unicast(int nodeId, ByteBuffer datagram) {
+        byte[] bytes = copy(datagram);
+        // A quarantined node broadcasts by sending a copy to each member. The checker must count only one.
+        if (nodeId == node.id() || Header.type(SimulatedNetwork.littleEndian(bytes), 0) != MessageType.MCAST) {
+            simulation.sent(node, bytes);
+        }
+        if (knet == null) {
+            simulation.network.unicast(node, nodeId, bytes);
+        } else {
+            knet.unicast(nodeId, datagram);
+        }
+    }
+
+    private static byte[] copy(ByteBuffer datagram) {
+        byte[] bytes = new byte[datagram.remaining()];
+        datagram.get(datagram.position(), bytes);
+        return bytes;
+    }
+}
