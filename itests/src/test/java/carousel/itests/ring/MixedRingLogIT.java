@@ -44,7 +44,20 @@ class MixedRingLogIT {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         // Adaptive failure detection logs additional lines, and reacts to a failed link before the daemon does.
- ring = new NamespaceRing(folder, 2, 1, "--links", "2", "--token", "2000", "--nodes", "4", "--slots", "3,4", "--set", "totem.failure_detection=corosync");
+        ring = new NamespaceRing(
+                folder,
+                2,
+                1,
+                "--links",
+                "2",
+                "--token",
+                "2000",
+                "--nodes",
+                "4",
+                "--slots",
+                "3,4",
+                "--set",
+                "totem.failure_detection=corosync");
     }
 
     @AfterEach
@@ -174,6 +187,7 @@ class MixedRingLogIT {
                 "notice  [QUORUM] Sync left[1]: " + node,
                 "notice  [MAIN  ] Completed service synchronization, ready to provide service.");
         assertTrue(
-                logged.stream().noneMatch(line -> line.contains("Failed to receive the leave message")), logged::toString);
+                logged.stream().noneMatch(line -> line.contains("Failed to receive the leave message")),
+                logged::toString);
     }
 }
