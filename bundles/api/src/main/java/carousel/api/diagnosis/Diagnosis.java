@@ -32,7 +32,7 @@ public record Diagnosis(
         List<Integer> members,
         ConnectivityView connectivity,
         FailoverStatus failover) {
-    /** Three reporting intervals. The interval is 5 s, or 0.5 s per node in a large cluster. */
+    /** A report expires after three reporting intervals. An interval is 5 s, or 0.5 s per node in a large cluster. */
     private static final long MIN_REPORT_LIFETIME_MILLIS = 15_000;
 
     private static final long REPORT_LIFETIME_PER_NODE_MILLIS = 1500;
@@ -58,7 +58,7 @@ public record Diagnosis(
                                 state)));
     }
 
-    /** Returns the reports that describe the present. Omits old ones, and those of peers from which nothing arrives. */
+    /** Returns the connectivity reports, except those that have expired or come from a peer that is now silent. */
     public List<NodeReport> currentReports() {
         long lifetimeMillis = Math.max(MIN_REPORT_LIFETIME_MILLIS, REPORT_LIFETIME_PER_NODE_MILLIS * nodeNames.size());
         Set<Integer> silent = connectivity.reports().stream()

@@ -39,7 +39,7 @@ public record Finding(Kind kind, int nodeId, List<Integer> peerNodeIds, int link
         PACKET_LOSS("Check for interface errors and congestion."),
         /** A link delivers small packets and silently drops large ones. */
         MTU_BLACK_HOLE("Set the same MTU on all interfaces and switches of this link."),
-        /** The round-trip time of a link is a large part of the token timeout. */
+        /** The round-trip time of a link is a large part of the time after which a silent node is evicted. */
         HIGH_LATENCY("Check for congestion and overloaded nodes."),
         /** Two nodes communicate through a third. */
         RELAYED("Repair the direct link. Traffic returns to it automatically."),

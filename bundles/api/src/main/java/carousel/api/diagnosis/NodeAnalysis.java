@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Produces the findings that are about a node itself rather than its paths. */
 final class NodeAnalysis {
-    /** How long pauses and evictions are reported. */
+    /** Scheduling pauses and evictions are reported for this long after they happen. */
     private static final long HISTORY_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     /** The path faults that keep a node out of the ring. */
@@ -79,7 +79,10 @@ final class NodeAnalysis {
                 .forEach(id -> add(Kind.MISSING, id, "is configured but is not in this node's ring."));
     }
 
-    /** Compares each node with the largest group of equal configurations. In a tie, the local node's group wins. */
+    /**
+     * Reports each node whose configuration differs from the most common one. In a tie, the local one counts as
+     * correct.
+     */
     private void addConfigurationMismatches() {
         Map<Configuration, List<Integer>> groups = new LinkedHashMap<>();
         for (NodeReport report : diagnosis.currentReports()) {

@@ -21,15 +21,17 @@ import java.util.stream.Collectors;
  * that names this node. Otherwise each path has its own finding, because either end may be at fault.
  */
 final class PathAnalysis {
-    /** Round trips lost. The ring tolerates less than this without noticeable delay. */
+    /** The share of unanswered pings from which loss is reported. Lower loss does not noticeably delay the ring. */
     private static final int MIN_LOSS_PERCENT = 10;
 
-    /** A round trip is slow if it takes more than the eviction time divided by this. */
+    /** A link is slow if its round-trip time exceeds the eviction timeout divided by this number. */
     private static final int SLOW_DIVISOR = 8;
 
     private record Category(Kind kind, int linkNumber) {}
 
-    /** For {@link Kind#ONE_WAY}, the direction that fails. Otherwise {@code from} is the lower id. */
+    /**
+     * A pair of nodes. For {@link Kind#ONE_WAY} it is the failing direction; otherwise {@code from} is the lower id.
+     */
     private record Path(int from, int to) {
         int otherEnd(int nodeId) {
             return from == nodeId ? to : from;
@@ -45,7 +47,7 @@ final class PathAnalysis {
     /** For each node, the peers whose path to it was observed from at least one end. */
     private final Map<Integer, Set<Integer>> observedPeers = new HashMap<>();
 
-    /** The affected paths with their measured values. */
+    /** The affected paths for each kind of fault and link, with a measured value such as the loss or the MTU. */
     private final Map<Category, Map<Path, Long>> symptoms = new LinkedHashMap<>();
 
     PathAnalysis(Diagnosis diagnosis) {
@@ -83,7 +85,7 @@ final class PathAnalysis {
     private void examine(Path path, PathReport link) {
         int number = link.linkNumber();
         if (link.state() == PathState.RECEIVE_ONLY && !reverseIs(PathState.UP, path, number)) {
-            // If the other end gets responses, this report is from the moment when the link recovered.
+            // A link that the other end reports as up is excluded, because it has just recovered.
             add(Kind.ONE_WAY, number, path, 0);
         } else if (link.state() == PathState.SILENT && !reverseIs(PathState.RECEIVE_ONLY, path, number)) {
             add(Kind.LINK_DOWN, number, path, 0);

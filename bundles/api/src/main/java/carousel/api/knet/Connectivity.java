@@ -7,15 +7,15 @@ import org.osgi.annotation.versioning.ProviderType;
  * Measures the paths to the peers, shares the results with them, and routes around broken paths (see {@code
  * docs/protocol/knet-connectivity.md}). Call it only on the event loop. No method blocks or calls the listener.
  *
- * <p>A new link manager behaves like libknet until {@link #configure} enables these features. The default methods are
- * those of links without heartbeats, and are also the results for an unknown host.
+ * <p>A new link manager behaves like libknet until {@link #configure} enables these features. The default methods
+ * return "nothing known", which is also the result for an unknown host.
  */
 @ProviderType
 public interface Connectivity {
     /** The connectivity of links without heartbeats, about which nothing is known. */
     Connectivity NONE = new Connectivity() {};
 
-    /** The maximum length of a note. */
+    /** The maximum length of a note: opaque bytes that {@link #publish} attaches to this node's reports. */
     int MAX_NOTE_BYTES = 128;
 
     /** Applies the settings. Reachable peers are notified immediately if the features are enabled or disabled. */
@@ -27,7 +27,7 @@ public interface Connectivity {
      */
     default void probeAll() {}
 
-    /** Returns whether the last known process of a peer has these features enabled. Stays true while it is silent. */
+    /** Returns whether a peer was last seen with probing, reports and relaying enabled, even if it is now silent. */
     default boolean isCapable(int hostId) {
         return false;
     }
@@ -39,8 +39,8 @@ public interface Connectivity {
 
     /**
      * Returns how long a peer has not responded on any path, excluding the pauses of this node. The time starts at the
-     * first ping after the newest one that was answered, so it does not exceed the length of a pause of the peer unless
-     * pings were also lost. It is 0 if the newest ping was answered, and about the round-trip time for a slow peer.
+     * first ping after the newest answered one, so it overestimates a pause of the peer only if pings were also lost.
+     * It is 0 if the newest ping was answered, and about the round-trip time for a slow peer.
      */
     default long unansweredNanos(int hostId) {
         return 0;
@@ -69,25 +69,31 @@ public interface Connectivity {
         return Long.MAX_VALUE;
     }
 
-    /** Returns the time since an observer's last report on a host arrived, or {@link Long#MAX_VALUE} if none has. */
+    /**
+     * Returns the age of the last report about a host from the peer {@code observerId}, or {@link Long#MAX_VALUE} if
+     * none.
+     */
     default long reportAgeNanos(int observerId, int hostId) {
         return Long.MAX_VALUE;
     }
 
-    /** Returns an observer's {@link #unansweredNanos} for a host as last reported, or 0 without a report. */
+    /** Returns the {@link #unansweredNanos} that the peer {@code observerId} last reported for a host, or 0 if none. */
     default long reportedUnansweredNanos(int observerId, int hostId) {
         return 0;
     }
 
     /**
-     * Sets the note that this node's reports carry. A changed note is sent within 200 ms and repeated.
+     * Attaches opaque bytes (a note) to this node's reports. A changed note is sent within 200 ms and repeated.
      *
      * @param note the bytes between position and limit; they are copied, and the buffer is not modified
      * @throws IllegalArgumentException if the note is longer than {@link #MAX_NOTE_BYTES}
      */
     default void publish(ByteBuffer note) {}
 
-    /** Returns the note of a peer's current process in a read-only buffer, empty if unknown. Validate its content. */
+    /**
+     * Returns the bytes that a peer's current process passed to {@link #publish}: read-only, unvalidated, empty if
+     * unknown.
+     */
     default ByteBuffer note(int hostId) {
         return ByteBuffer.allocate(0).asReadOnlyBuffer();
     }

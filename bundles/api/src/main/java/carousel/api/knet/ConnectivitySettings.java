@@ -9,6 +9,6 @@ package carousel.api.knet;
  * @param configDigest a hash of the settings that must be equal on all nodes, which is reported to the peers
  */
 public record ConnectivitySettings(boolean enabled, long tokenMillis, long configVersion, int configDigest) {
-    /** The settings of a new link manager. */
+    /** The initial settings of a link manager: probing, reports and relaying are disabled. */
     public static final ConnectivitySettings OFF = new ConnectivitySettings(false, 0, 0, 0);
 }

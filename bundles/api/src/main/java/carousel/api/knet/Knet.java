@@ -28,7 +28,7 @@ public interface Knet extends Links {
     /** The slot number that selects unencrypted traffic. */
     int CLEAR = 0;
 
-    /** Returns a link manager that uses plain links. The methods that {@link Links} lacks have no effect. */
+    /** Adapts plain {@link Links} to this interface. The methods that {@link Links} lacks have no effect. */
     static Knet of(Links links) {
         return new LinksAdapter(links);
     }

@@ -35,7 +35,7 @@ public interface KnetListener {
      */
     default void hostGone(int hostId) {}
 
-    /** Returns whether a host is in this node's ring. Links without heartbeats report this as their state. */
+    /** Returns whether a host is in this node's ring. A link without heartbeats counts as up while this is true. */
     default boolean isMember(int hostId) {
         return false;
     }

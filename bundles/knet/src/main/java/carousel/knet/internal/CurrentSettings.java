@@ -2,7 +2,7 @@ package carousel.knet.internal;
 
 import carousel.api.knet.KnetSettings;
 
-/** Holds the current settings of a handle. Callers read them on every use and do not cache them. */
+/** Holds the current settings of a link manager. Callers read them on every use and do not cache them. */
 public final class CurrentSettings {
     private static final long NANOS_PER_MILLI = 1_000_000;
 

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** The counters of a handle. Use them on the event loop only. */
+/** The counters of a link manager that belong to no single link. Use them on the event loop only. */
 public final class HandleCounters {
     private static final DropReason[] REASONS = DropReason.values();
 

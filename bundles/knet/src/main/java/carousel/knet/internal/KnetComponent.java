@@ -42,7 +42,7 @@ public final class KnetComponent implements KnetFactory {
     private final InterfaceNumbers interfaces = new SystemInterfaceNumbers();
     private final List<KnetHandle> handles = new CopyOnWriteArrayList<>();
 
-    /** The node while it is ready. Until then, providers may still be starting. */
+    /** The node, or null until it is ready. While it is null, providers may still be starting. */
     private final AtomicReference<@Nullable Node> readyNode = new AtomicReference<>();
 
     @Override

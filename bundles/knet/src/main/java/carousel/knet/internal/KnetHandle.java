@@ -45,7 +45,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A link manager. It connects the parts and manages the hosts and links. Use it on the event loop only. */
+/**
+ * Implements the link manager: owns the hosts and links, and the send and receive paths. Use it on the event loop only.
+ */
 public final class KnetHandle implements Knet {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
@@ -125,7 +127,6 @@ public final class KnetHandle implements Knet {
         heartbeat = new Heartbeat(loop, hosts, linkStates, control, compression, monitor);
     }
 
-    /** Starts the heartbeat and uses the given providers. */
     void start(ProviderSet providers) {
         if (!closed) {
             heartbeat.start();

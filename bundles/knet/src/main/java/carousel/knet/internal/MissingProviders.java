@@ -26,7 +26,7 @@ public final class MissingProviders {
         return isStartupFinished;
     }
 
-    /** Logs the messages that the previous call did not have. */
+    /** Logs each message that was not also passed to the previous call. */
     void report(List<String> errors, List<String> warnings) {
         if (!isStartupFinished) {
             return;

@@ -54,7 +54,10 @@ final class DiagnosisCollector implements MultiCollector {
                         .build());
     }
 
-    /** The labels omit measured values and lists of peers, because a change of labels would restart an alert. */
+    /**
+     * Builds the fault gauge. Its labels omit measurements and lists of peers, because a label change restarts an
+     * alert.
+     */
     private static GaugeSnapshot faults(List<Finding> findings) {
         Map<Labels, Integer> paths = new HashMap<>();
         for (Finding finding : findings) {

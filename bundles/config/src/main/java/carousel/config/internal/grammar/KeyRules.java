@@ -48,7 +48,7 @@ public final class KeyRules {
         type("resources.system.load_15min", NumberType.U64, "poll_period");
 
         allowedValues("totem", "ip_version", "Invalid ip_version type", "ipv4 ipv6 ipv4-6 ipv6-4");
-        // The message is that of Corosync 3.1.10; gcrypt came with the release after it.
+        // The error message omits gcrypt to match Corosync 3.1.10. Later releases accept gcrypt.
         allowedValues("totem", "crypto_model", "Invalid crypto model. Should be nss or openssl", "nss openssl gcrypt");
         allowedValues(
                 "totem",

@@ -18,7 +18,7 @@ final class KnownKeys {
     private static final String SATELLITE = "satellites.NAME";
     private static final Pattern NAMED_SATELLITE = Pattern.compile("satellites\\.[^.]+");
 
-    /** The load balancer's parser reports the unknown keys and sections below this one. */
+    /** The load balancer's section. Its own parser reports unknown keys and subsections. */
     private static final String MAGLEV = "maglev";
 
     /** Sections whose values may be commands or secrets. They are not checked for quotes and comments. */
@@ -120,12 +120,10 @@ final class KnownKeys {
         return COMMANDS.contains(path);
     }
 
-    /** Returns the known keys of a section. */
     static Set<String> keys(String path) {
         return KEYS.getOrDefault(withPlaceholder(path), Set.of());
     }
 
-    /** Returns whether the key is known in the section. */
     static boolean isKey(String path, String key) {
         return keys(path).contains(NUMBERED_ADDRESS.matcher(key).matches() ? "ringX_addr" : key);
     }

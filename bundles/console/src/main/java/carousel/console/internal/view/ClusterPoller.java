@@ -23,15 +23,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Samples this node every second, and polls the other nodes while a page is open. The work runs on one thread. */
+/** Samples this node every second, and polls the other nodes while a browser shows the console. Uses one thread. */
 public final class ClusterPoller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final long PERIOD_MILLIS = 1000;
     /** How long to wait for reports before publishing. Later ones appear in the next view. */
     private static final long PUBLISH_DELAY_MILLIS = 50;
     /**
-     * Limits polls and reports to every other tick, shared by the pages of all nodes. A message makes an idle token
-     * rotate, which costs more than all the other work.
+     * Limits polls and reports to one every two seconds, however many browsers are open in the cluster. Each message
+     * makes an idle token rotate, which costs more than all the other work.
      */
     private static final long MIN_POLL_INTERVAL_MILLIS = 1500;
 
@@ -137,7 +137,8 @@ public final class ClusterPoller implements AutoCloseable {
         NodeReport report = sampler.report(services.configuration());
         reportedMillis = clock.millis();
         reportedRevision = report.revision();
-        Futures.ignore(peers.broadcast(ConsolePeers.Kind.REPORT, JsonBytes.of(report))); // the next poll repeats it
+        // if this fails, the next poll triggers another report
+        Futures.ignore(peers.broadcast(ConsolePeers.Kind.REPORT, JsonBytes.of(report)));
     }
 
     public void reportReceived(int nodeId, NodeReport report) {
@@ -152,7 +153,7 @@ public final class ClusterPoller implements AutoCloseable {
         return Optional.ofNullable(received.get(nodeId)).map(one -> one.report().revision());
     }
 
-    /** Compares in both directions, because the clock may have been set back. */
+    /** Returns whether a time is within {@code millis} of now. It may be in the future if the clock was set back. */
     private boolean isWithin(long epochMillis, long millis) {
         return Math.abs(clock.millis() - epochMillis) < millis;
     }

@@ -6,7 +6,7 @@ import carousel.api.totem.QuarantinedNode;
 import java.util.List;
 
 /**
- * The part of the serving node's diagnosis that the page shows.
+ * The part of this node's diagnosis that the web console shows.
  *
  * @param faults the most urgent faults
  * @param quarantined the ids of the quarantined nodes

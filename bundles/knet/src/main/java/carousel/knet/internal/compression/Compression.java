@@ -44,7 +44,9 @@ public final class Compression {
     private @Nullable Compressor compressor;
     private @Nullable ByteBuffer compressed;
     private int usedModelNumber = NONE;
-    /** The model that peers with the same configuration use, or a negative number if it is unknown. */
+    /**
+     * The number of the configured compression model, which the peers presumably use too; negative if it is unknown.
+     */
     private int clusterModelNumber = NONE;
 
     private boolean isFailureLogged;
@@ -102,7 +104,7 @@ public final class Compression {
         isFailureLogged = false;
         isPostponementLogged = false;
         updateClusterModel(wanted, provider);
-        missingDecompressor.found(); // the next message shows whether it is still missing
+        missingDecompressor.found(); // the next message shows whether a decompressor is missing
     }
 
     /** Returns the number of the model for outgoing messages, or {@link #NONE}. */

@@ -9,9 +9,9 @@ import org.slf4j.LoggerFactory;
  * Detects that this node cannot decompress its peers' messages because the provider of the cluster's compression model
  * is missing.
  *
- * <p>Such a node still receives joins, which are short and uncompressed, but nothing else. It would prevent all other
- * nodes from keeping a ring. So it takes its links down until the provider returns, as a node without crypto does. A
- * grace period keeps the links up while a provider is being replaced.
+ * <p>Such a node receives only Totem join messages, which are short and uncompressed, and would keep breaking up the
+ * ring. So it takes its links down until the provider returns, as a node without a crypto provider does. A grace period
+ * keeps the links up while a provider is being replaced.
  */
 final class MissingDecompressor {
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(600);

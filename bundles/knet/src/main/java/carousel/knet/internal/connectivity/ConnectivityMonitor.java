@@ -22,19 +22,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives probing, routing and reporting. While all paths are healthy, it runs only with the heartbeat. Otherwise it has
- * its own faster timer.
+ * Drives probing, routing and reporting. Runs at each heartbeat while all paths are healthy, and otherwise every 100
+ * ms.
  */
 public final class ConnectivityMonitor implements Connectivity {
     static final long TICK_NANOS = 100_000_000L;
 
-    /** A peer is watched from this length of silence on. A single lost ping does not reach it. */
+    /**
+     * A peer that is silent for this long is "watched": probed and reported at every tick. One lost ping is not enough.
+     */
     private static final long WATCH_FROM_NANOS = 250_000_000L;
 
-    /** A call of {@link #probeAll} keeps silent peers watched for this long. */
+    /** After a call of {@link #probeAll}, all silent peers are probed at every tick for this long. */
     private static final long REQUEST_NANOS = 1_000_000_000L;
 
-    /** The number of heartbeats that repeat the announcement that the monitor was enabled or disabled. */
+    /** After the monitor is enabled or disabled, this many heartbeats send an extra ping to notify the peers. */
     private static final int ANNOUNCEMENTS = 3;
 
     private final int nodeId;
@@ -131,19 +133,21 @@ public final class ConnectivityMonitor implements Connectivity {
         }
     }
 
-    /** Handles a ping. On a link that is down, it shows that the link may work again. */
+    /** Pings back if a ping arrives on a link that is down, because the link may work again. */
     public void pingReceived(Link link, long now) {
         if (isEnabled() && link.isEnabled() && !link.isConnected()) {
             prober.ping(link, now, TICK_NANOS);
         }
     }
 
-    /** Returns whether a link that is down may follow each pong with the next ping. */
+    /** Returns whether a link that is down may send the next ping immediately after each pong, to come up sooner. */
     public boolean mayRecoverQuickly(Link link, long now) {
         return isEnabled() && prober.mayRecoverQuickly(link.host, now);
     }
 
-    /** Handles a ping to or from a host that is relayed because its sender has lost a direct path. */
+    /**
+     * Probes the direct links to the origin or target of a relayed ping, because such a ping indicates a broken path.
+     */
     public void relayedPingReceived(Host host) {
         if (!host.relay.isInUse()) {
             prober.probe(host, loop.nanoTime());
@@ -151,7 +155,7 @@ public final class ConnectivityMonitor implements Connectivity {
         }
     }
 
-    /** Handles a pong of a host that another node has forwarded. */
+    /** Handles a pong from {@code host} that the node {@code via} has forwarded. */
     public void relayedPongReceived(Host host, Host via, long pingNanos) {
         router.pongReceived(host, via, loop.nanoTime(), pingNanos);
     }
@@ -162,7 +166,7 @@ public final class ConnectivityMonitor implements Connectivity {
                 reports.store(host, Report.sender(packet, at), Report.entries(packet, at, length), loop.nanoTime());
         if (hasRestarted) {
             reporter.forget(host);
-            host.restarted(); // the first pings of the new process, which would have revealed it, were lost
+            host.restarted(); // the restart went unnoticed because the new process's first pings were lost
         }
         hasNews = true;
         wake();
@@ -208,7 +212,7 @@ public final class ConnectivityMonitor implements Connectivity {
     @Override
     public void configure(ConnectivitySettings changed) {
         if (settings.enabled() && !changed.enabled()) {
-            needsReset = true; // changing routes here would call the listener
+            needsReset = true; // deferred, because changing routes here would call the listener
             reports.clear();
         }
         control.setCapable(changed.enabled());

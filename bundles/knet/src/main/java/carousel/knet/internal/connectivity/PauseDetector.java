@@ -19,7 +19,10 @@ final class PauseDetector {
         this.hosts = hosts;
     }
 
-    /** Checks for a pause. Call it at each heartbeat, and before reading a silence clock. */
+    /**
+     * Checks whether the event loop has stalled. Call it at each heartbeat, and before reading how long a peer was
+     * silent.
+     */
     void check(long now) {
         long gapNanos = now - checkedNanos;
         if (isStarted && gapNanos > Heartbeat.TICK_NANOS + MIN_PAUSE_NANOS) {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The last reports of the peers. Only entries on configured nodes are kept, which bounds the memory. */
+/** The latest connectivity report from each peer. Entries about unconfigured nodes are dropped to bound the memory. */
 final class PeerReports {
     private static final ByteBuffer NO_NOTE = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
@@ -38,9 +38,9 @@ final class PeerReports {
     }
 
     /**
-     * Stores a report unless a newer one has overtaken it.
+     * Stores a report, unless a newer one from the same peer has already arrived.
      *
-     * @return whether the stored report came from an earlier process of the peer
+     * @return whether the peer has restarted since its previous report
      */
     boolean store(Host observer, Report.Sender sender, List<Report.Entry> entries, long now) {
         Row row = rows.get(observer.id);
@@ -63,12 +63,11 @@ final class PeerReports {
         return hasRestarted;
     }
 
-    /** Forgets the reports of a peer. */
     void forget(int observerId) {
         rows.remove(observerId);
     }
 
-    /** Forgets the reports of a host and those about it. */
+    /** Forgets the reports from a host, and the entries about it in other peers' reports. */
     void remove(int hostId) {
         forget(hostId);
         rows.values().forEach(row -> row.entries.remove(hostId));

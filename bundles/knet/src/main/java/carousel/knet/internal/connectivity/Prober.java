@@ -12,10 +12,10 @@ import carousel.knet.internal.link.PingHistory;
 
 /** Sends additional pings and full-size probes on links that may have failed (knet-connectivity 3, 7). */
 final class Prober {
-    /** A ping that another cause sent this recently replaces the ping of a tick. */
+    /** A periodic probe skips a path that was pinged within this time for any other reason. */
     static final long MIN_PING_GAP_NANOS = ConnectivityMonitor.TICK_NANOS / 2;
 
-    /** A daemon or older node that has been silent for longer is assumed to be stopped. */
+    /** A Corosync or older Carousel peer that has been silent for longer than this is assumed to be stopped. */
     private static final long STOPPED_NANOS = 60_000_000_000L;
 
     private final HostTable hosts;
@@ -39,7 +39,7 @@ final class Prober {
             }
         }
         if (!canSend || !host.isReachable()) {
-            host.silence.pingSent(now); // even without a ping, because the peer may see this node as silent
+            host.silence.pingSent(now); // count silence even without a ping, as the peer may see this node as silent
         }
     }
 
@@ -54,9 +54,9 @@ final class Prober {
     }
 
     /**
-     * Continues probing a host.
+     * Pings the suspect links to a host. Called at each tick of the monitor.
      *
-     * @param isWatched whether the host has fallen silent so recently that even its links that are down are probed
+     * @param isWatched whether the host recently fell silent, in which case links that are down are pinged too
      * @return whether the host needs another tick
      */
     boolean tick(Host host, long now, boolean isWatched) {
@@ -83,7 +83,7 @@ final class Prober {
         return isBusy;
     }
 
-    /** Pings a link unless its newest ping is younger than the gap, or it must recover at the normal ping interval. */
+    /** Pings a link unless it was pinged within {@code gapNanos}, or is down and may not recover quickly. */
     void ping(Link link, long now, long gapNanos) {
         if (link.pings.isIdleFor(now, gapNanos) && (link.isConnected() || mayRecoverQuickly(link.host, now))) {
             control.ping(link, true);
@@ -91,8 +91,8 @@ final class Prober {
     }
 
     /**
-     * Returns whether a link to this host may come up within a few round trips. It may not while another link works.
-     * It may not among daemons either, because the ring would stall until their slower links are up too.
+     * Returns whether a link to this host may come up within a few round trips. This is not allowed while another link
+     * works, or while Corosync or older Carousel peers run: the ring would stall until their links are up too.
      */
     boolean mayRecoverQuickly(Host host, long now) {
         if (!host.isCapable() || host.activeCount() > 0) {
@@ -113,7 +113,7 @@ final class Prober {
         }
     }
 
-    /** Returns whether a check is running. */
+    /** Advances the check for lost large packets, and returns whether it is still running. */
     private boolean continueLargePacketCheck(Link link, long now) {
         LargePacketCheck check = link.largePackets;
         if (check.isBlocked()) {
@@ -125,7 +125,7 @@ final class Prober {
         if (!link.isConnected()
                 || link.pings.isOverdue(now)
                 || link.pings.lossPercent(now) >= PingHistory.HIGH_LOSS_PERCENT) {
-            check.abort(); // small packets are lost too
+            check.abort(); // small packets are lost too, so size is not the cause
         } else if (check.countMiss(now, link.pings.timeoutNanos())) {
             if (check.hasFailed()) {
                 linkStates.largePacketsLost(link);

@@ -21,25 +21,29 @@ import java.util.List;
 
 /** Sends this node's measurements to its peers: changes immediately, and everything periodically (knet-connectivity 8). */
 final class Reporter {
-    /** Slightly less than two ticks, so that timer jitter does not skip a third. */
+    /**
+     * The minimum time between reports. It is just under two 100 ms ticks, so that timer jitter does not make it three.
+     */
     private static final long MIN_INTERVAL_NANOS = 190_000_000L;
 
-    /** Reports are not acknowledged, so each change is sent this often. */
+    /** Each change is sent this many times, because reports are not acknowledged. */
     private static final int REPETITIONS = 3;
 
     private static final long MIN_PERIOD_NANOS = 5_000_000_000L;
 
-    /** The period grows with the cluster, so that an idle node sends at most two periodic reports per second. */
+    /**
+     * The interval of periodic reports grows by this much per node, so that an idle node sends at most two per second.
+     */
     private static final long PERIOD_PER_HOST_NANOS = 500_000_000L;
 
-    /** What was reported about one peer, and to it. */
+    /** The state of the reports about one peer and of those sent to it. */
     private static final class Progress {
         long fingerprint;
 
-        /** The remaining reports that must contain the entry on this peer. */
+        /** The number of further reports that must include the entry about this peer. */
         int entryRepetitions;
 
-        /** The remaining complete reports that this peer must get without waiting for the period. */
+        /** The number of complete reports still to be sent to this peer before the next periodic one. */
         int fullRepetitions;
 
         long lastFullNanos;
@@ -76,7 +80,7 @@ final class Reporter {
         senderRepetitions = REPETITIONS;
     }
 
-    /** Sets the note, and returns whether it has changed. */
+    /** Sets the opaque bytes that every report carries, and returns whether they have changed. */
     boolean publish(ByteBuffer newNote) {
         if (note.equals(newNote)) {
             return false;
@@ -230,7 +234,10 @@ final class Reporter {
         return host.isCapable() && link != null && link.canTakeOver(now);
     }
 
-    /** Packs the parts of an entry whose change is reported immediately. It runs at every tick and does not allocate. */
+    /**
+     * Packs the values whose change triggers an immediate report into a long, so that a tick compares without
+     * allocating.
+     */
     @SuppressWarnings("EnumOrdinal") // the ordinals are neither stored nor sent
     private static long fingerprint(Host host, long now) {
         long bits = (long) host.relayId() << 6

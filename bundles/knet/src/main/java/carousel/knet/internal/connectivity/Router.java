@@ -19,7 +19,9 @@ final class Router {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
     private static final int CANDIDATES_PER_TICK = 3;
 
-    /** The interval of pings through a healthy relay, and of a search that has found nothing for a long time. */
+    /**
+     * The interval between pings through a healthy relay, and between rounds of a long unsuccessful search for a relay.
+     */
     private static final long SLOW_INTERVAL_NANOS = 1_000_000_000L;
 
     private final HostTable hosts;
@@ -39,7 +41,7 @@ final class Router {
     /**
      * Updates the route to a host.
      *
-     * @param watchNanos how long a search runs at full rate, and how long a relay that has failed is kept
+     * @param watchNanos how long the search for a relay runs at full rate, and how long a failed relay is kept
      * @return whether the host needs another tick
      */
     boolean tick(Host host, long now, long watchNanos) {
@@ -59,7 +61,7 @@ final class Router {
             return pings.isSuspect();
         }
         if (firstHop == null && relay.isInUse()) {
-            host.silence.pingSent(now); // the peer cannot respond to pings that cannot be sent
+            host.silence.pingSent(now); // count the peer as silent although no ping can be sent
         }
         boolean isRecent = relay.search(now) < watchNanos;
         if (!isRecent && relay.isInUse()) {
@@ -125,7 +127,7 @@ final class Router {
         }
     }
 
-    /** Returns to the link selection of libknet. */
+    /** Stops relaying to a host and avoiding its links, so that links are selected as in libknet. */
     void reset(Host host) {
         for (int number = 0; number < Knet.MAX_LINKS; number++) {
             Link link = host.link(number);
@@ -141,7 +143,6 @@ final class Router {
         }
     }
 
-    /** Gives up the relay to a host, if it has one. */
     void stopRelaying(Host host) {
         boolean wasInUse = host.relay.isInUse();
         host.relay.clear();
@@ -169,7 +170,7 @@ final class Router {
         }
     }
 
-    /** A link needs a long series of responses while another path carries the traffic, and a short one otherwise. */
+    /** Returns whether an avoided link may carry data again. This takes more pongs if another path is working. */
     private static boolean hasRecovered(Link link, long now) {
         if (link.isFailing(now) || !link.pings.isWorking(now)) {
             return false;
@@ -212,7 +213,9 @@ final class Router {
         return false;
     }
 
-    /** Pings the host through the next few nodes that report a healthy link to it. Returns whether there was one. */
+    /**
+     * Pings the host through the next few nodes that report a healthy link to it. Returns whether any ping was sent.
+     */
     private boolean pingCandidates(Host host, long now) {
         Host[] all = hosts.all();
         int sent = 0;
@@ -225,7 +228,7 @@ final class Router {
                     && firstHop.canTakeOver(now)
                     && reports.canRelay(candidate.id, host.id)) {
                 if (sent++ == 0) {
-                    prober.probe(host, now); // a link that has recovered should win against the relay
+                    prober.probe(host, now); // prefer a direct link if one has recovered
                 }
                 control.pingThrough(firstHop, host, now, true);
             }

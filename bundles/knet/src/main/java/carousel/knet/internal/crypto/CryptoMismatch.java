@@ -95,7 +95,7 @@ public final class CryptoMismatch {
         }
     }
 
-    /** A peer with a hash but no cipher also sends readable headers, but its pings are longer by the HMAC. */
+    /** Returns whether a packet is an unencrypted ping. The length rules out readable pings that carry an HMAC. */
     private static boolean isUnencrypted(ByteBuffer packet, Host host) {
         packet.order(ByteOrder.BIG_ENDIAN);
         int at = packet.position();
@@ -105,8 +105,8 @@ public final class CryptoMismatch {
     }
 
     /**
-     * Returns the peer with this address unless it is reachable. Packets of a reachable peer were damaged, or were sent
-     * just before a key change ended.
+     * Returns the unreachable peer with this address, or null. A reachable peer has the right key, so its bad packets
+     * were damaged or sent during a key change.
      */
     private @Nullable Host unreachableHostAt(InetSocketAddress source) {
         for (Host host : hosts.all()) {
@@ -132,7 +132,7 @@ public final class CryptoMismatch {
         return takeLine(host.id);
     }
 
-    /** Returns true once a minute for each host. */
+    /** Returns whether a warning about this host may be logged, which is once a minute. */
     private boolean takeLine(int hostId) {
         return limiters.get(hostId).tryAcquire(loop.nanoTime());
     }

@@ -79,7 +79,6 @@ final class CryptoSlot {
         close();
     }
 
-    /** Releases the provider. */
     void close() {
         PacketCrypto crypto = packetCrypto;
         packetCrypto = null;

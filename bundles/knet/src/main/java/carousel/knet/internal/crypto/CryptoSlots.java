@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The crypto configurations of a handle and the one that outgoing packets use (knet-wire 2.6). */
+/** The two crypto configurations (slots) of a link manager, and which one outgoing packets use (knet-wire 2.6). */
 public final class CryptoSlots {
     /** Indexed by slot number. The element {@link Knet#CLEAR} stays null. */
     private final @Nullable CryptoSlot[] slots = new @Nullable CryptoSlot[Knet.CRYPTO_SLOTS + 1];

@@ -13,7 +13,7 @@ public final class DuplicateWindow {
     private static final int SLOT_MASK = SLOTS - 1;
     private static final int NUMBERS = 65_536;
 
-    /** Shared by all sets that have never been used, so that idle hosts need no memory. Never modified. */
+    /** The bit set that all unused windows share, so that idle hosts need no memory. Never modified. */
     private static final long[] EMPTY = new long[SLOTS / Long.SIZE];
 
     private long[] seen = EMPTY;
@@ -35,7 +35,6 @@ public final class DuplicateWindow {
         return isSet(seenFragment, sequence);
     }
 
-    /** Marks a packet as delivered. */
     void markSeen(int sequence) {
         if (seen == EMPTY) {
             seen = new long[EMPTY.length];
@@ -62,9 +61,7 @@ public final class DuplicateWindow {
         reference = newReference;
     }
 
-    /**
-     * Moves the window if the number is outside it, and clears the slots that drop out. Such a number counts as new.
-     */
+    /** Moves the window to include a sequence number, and forgets the numbers that drop out. */
     public void moveTo(int sequence) {
         if (reference == 0) {
             reference = sequence;
@@ -73,7 +70,8 @@ public final class DuplicateWindow {
         if (distance < SLOTS) {
             return;
         }
-        // A distance up to 61439 is far away in either direction. A larger one is at most 4096 ahead.
+        // The distance counts backwards. Above 61439 the number is at most 4096 ahead; otherwise it is far off, so
+        // start over.
         if (distance <= NUMBERS - 1 - SLOTS) {
             reset(sequence);
             return;

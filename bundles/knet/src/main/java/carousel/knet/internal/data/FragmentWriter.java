@@ -26,7 +26,7 @@ public final class FragmentWriter {
         this.crypto = crypto;
     }
 
-    /** Makes the following messages relayed ones for this host (knet-connectivity 2.2). */
+    /** Prefixes all further packets with a relay header that names this host as the target (knet-connectivity 2.2). */
     void relayTo(int hostId) {
         relayTargetId = hostId;
     }

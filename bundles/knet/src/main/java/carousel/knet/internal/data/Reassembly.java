@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * timer is needed.
  */
 public final class Reassembly {
-    /** Maximum number of incomplete messages. A further one evicts the one that has waited longest for a fragment. */
+    /** Maximum number of incomplete messages. When it is reached, the message that has waited longest is dropped. */
     static final int MAX_BUFFERS = 32;
 
     /** A message expires when the host's newest sequence number is more than this ahead of it. */
@@ -51,7 +51,6 @@ public final class Reassembly {
         return null;
     }
 
-    /** Starts the reassembly of a message. */
     ReassemblyBuffer begin(int sequence, int fragmentCount) {
         if (count == MAX_BUFFERS) {
             int oldest = 0;
@@ -86,7 +85,6 @@ public final class Reassembly {
         }
     }
 
-    /** Drops all incomplete messages. */
     public void clear() {
         while (count > 0) {
             discard(count - 1);

@@ -43,7 +43,6 @@ final class ReassemblyBuffer {
         return bytes.capacity();
     }
 
-    /** Returns whether this fragment has already been received. */
     boolean has(int fragmentNumber) {
         return (received[fragmentNumber >> 6] & 1L << (fragmentNumber & 63)) != 0;
     }

@@ -2,7 +2,7 @@ package carousel.knet.internal.data;
 
 import java.util.ArrayDeque;
 
-/** The free reassembly buffers of a handle. All hosts share them, so an idle host holds none. */
+/** The free reassembly buffers of a link manager. All hosts share them, so an idle host holds none. */
 public final class ReassemblyPool {
     private static final int MAX_IDLE = 32;
 

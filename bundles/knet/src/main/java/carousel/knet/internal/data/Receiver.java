@@ -136,12 +136,12 @@ public final class Receiver {
         drop(DropReason.NOT_AUTHENTIC, "a connection with a different key", peer);
     }
 
-    /** Reports a packet that still looks encrypted, or still has an HMAC, after this node's own decryption. */
+    /** Reports a crypto mismatch for a malformed packet, which the peer may have encrypted with other settings. */
     private void reportUnreadable(InetSocketAddress source) {
         if (!crypto.decryptsIncoming()) {
             mismatch.unreadable(source);
         } else if (crypto.canReceive()) {
-            mismatch.otherKey(source); // with the same key and hash, only the cipher may differ
+            mismatch.otherKey(source); // the HMAC may match even though the cipher differs
         }
     }
 
@@ -223,8 +223,8 @@ public final class Receiver {
     }
 
     /**
-     * Returns whether each pong is followed immediately by the next ping until the link is up. Among daemons, a
-     * restarted peer gets no early pings, because the ring would stall until the daemons' links to it are up too.
+     * Returns whether each pong triggers the next ping until the link is up. A restarted peer gets no such pings while
+     * a Corosync peer is reachable, because the ring would stall until Corosync's links to it are up too.
      */
     private boolean usesEarlyPings(Link link) {
         return link.isNew() || (link.isPeerNew() && !hosts.isDaemonReachable());
@@ -292,7 +292,7 @@ public final class Receiver {
         acceptData(host, packet, at, length, source);
     }
 
-    /** Handles one of Carousel's own packet types (knet-connectivity 2). */
+    /** Handles a relayed packet or a connectivity report, which only Carousel nodes send (knet-connectivity 2). */
     private void receivedAddition(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
         int type = Header.type(packet, at);
         if (type == Header.TYPE_RELAY) {
@@ -429,7 +429,7 @@ public final class Receiver {
             drop(DropReason.NO_CHANNEL, "the channel is not open", source);
             return;
         }
-        // Mark it only now, so that a dropped packet does not block a valid one with the same number (knet-wire 3.4).
+        // Mark the number as seen last, so that a dropped packet cannot block a valid one that has it (knet-wire 3.4).
         host.window.markSeen(sequence);
         if (channelListener == null) {
             listener.received(host.id, message);

@@ -1,13 +1,13 @@
 package carousel.knet.internal.data;
 
 /**
- * The packet sequence numbers of a handle, shared by all destinations (knet-wire 2.4). They run from 1 to 65535 and
- * skip 0 when they wrap.
+ * The packet sequence numbers of a link manager, shared by all destinations (knet-wire 2.4). They run from 1 to 65535
+ * and skip 0 when they wrap.
  */
 public final class SequenceNumbers {
     private static final int MAX_SEQUENCE = 0xffff;
 
-    /** A ping is forced eight times per cycle, so that receivers that get little data can still track the numbers. */
+    /** An extra ping carries the sequence number eight times per wraparound, so that idle receivers can track it. */
     private static final int FORCED_PING_PERIOD = MAX_SEQUENCE / 8;
 
     private int last;
@@ -23,7 +23,7 @@ public final class SequenceNumbers {
         return last;
     }
 
-    /** Returns whether an untimed ping must be sent on every link before the packet with the last allocated number. */
+    /** Returns whether every link must get an extra ("untimed") ping before the packet with the newest number. */
     boolean isForcedPingDue() {
         return last % FORCED_PING_PERIOD == 0;
     }

@@ -62,7 +62,7 @@ public final class Transmitter {
     public void broadcast(ByteBuffer message, int channel) {
         Host[] all = hosts.all();
         if (!linkStates.isAnyReachable()) {
-            // No sequence number is consumed in this case (knet-wire 2.1).
+            // No sequence number is consumed while no host is reachable (knet-wire 2.1).
             if (all.length > 0) {
                 counters.drop(DropReason.NO_ROUTE);
             }
@@ -145,7 +145,9 @@ public final class Transmitter {
         }
     }
 
-    /** Uses the safe minimum MTU, because the MTU of the second hop is unknown. */
+    /**
+     * Sends a message through a third node. Fragments have the safe minimum size, as the second hop's MTU is unknown.
+     */
     private void relay(Host host, ByteBuffer payload, boolean broadcast, int channel) {
         Link firstHop = host.relay.firstHop();
         if (firstHop == null) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The open local addresses of a handle. All links with the same address and transport share one endpoint. */
+/** The open local addresses of a link manager. All links with the same address and transport share one endpoint. */
 public final class Endpoints {
     private final EventLoop loop;
     private final Receiver receiver;
@@ -58,8 +58,8 @@ public final class Endpoints {
     }
 
     /**
-     * Returns the endpoint for a link, or null. Two interfaces can have the same link-local address. An endpoint that
-     * already carries links with this number is on the same interface, which was renamed.
+     * Returns the endpoint for a link, or null. The interface must match, because link-local addresses can repeat.
+     * Failing that, an endpoint that has a link with this number matches: its interface was renamed.
      */
     private @Nullable SharedEndpoint find(LinkSettings settings) {
         SharedEndpoint renamed = null;

@@ -54,7 +54,7 @@ public final class SharedEndpoint implements TransportListener {
     /** Why the provider cannot open the endpoint; empty if it is open or there is no provider. */
     private String problem = "";
 
-    /** Null if the owner of the link manager has set none. */
+    /** The cluster keys for transports that authenticate their peers, or null if none were set. */
     private @Nullable LinkKeys keys;
 
     SharedEndpoint(
@@ -165,7 +165,7 @@ public final class SharedEndpoint implements TransportListener {
         try {
             open.useKeys(newKeys);
         } catch (RuntimeException e) {
-            closeEndpoint(); // it may still accept a key that was dropped
+            closeEndpoint(); // the endpoint might otherwise still accept a removed key
             failed(Link.formatAddress(local) + ": " + transport + " failed to change its key: " + e, e);
         }
     }

@@ -51,7 +51,7 @@ public final class ControlSender {
         this.counters = counters;
     }
 
-    /** Sets whether pings show that this node reports and relays. */
+    /** Sets whether pings and pongs advertise that this node sends connectivity reports and relays packets. */
     public void setCapable(boolean capable) {
         isCapable = capable;
     }
@@ -63,7 +63,7 @@ public final class ControlSender {
         send(link, plain, encrypted, link.counters.ping);
     }
 
-    /** Pings every peer on its route, so that it learns promptly whether this node is capable. */
+    /** Pings every reachable peer, so that it learns promptly whether this node supports reports and relaying. */
     public void pingReachableHosts() {
         for (Host host : hosts.all()) {
             Link link = host.active(0);
@@ -119,7 +119,7 @@ public final class ControlSender {
         }
     }
 
-    /** Announces that a link is being closed. It is sent twice, because there is no later chance to repeat it. */
+    /** Notifies the peer that a link is being closed. Sends the packet twice, because it cannot be repeated later. */
     public void closing(Link link) {
         for (int i = 0; i < 2; i++) {
             plain.clear().limit(Closing.LENGTH).order(ByteOrder.BIG_ENDIAN);
@@ -138,13 +138,15 @@ public final class ControlSender {
         send(link, plain, encrypted, counter);
     }
 
-    /** Copies a packet to an offset of the send buffer, and ends the buffer after it. */
+    /** Copies a packet into the send buffer at an offset, and sets the buffer's limit to the packet's end. */
     private void copy(int offset, ByteBuffer packet, int at, int length) {
         plain.clear().limit(offset + length).order(ByteOrder.BIG_ENDIAN);
         plain.put(offset, packet, at, length);
     }
 
-    /** Sends an untimed ping on every enabled link. This precedes every 8191st data packet (knet-wire 2.4). */
+    /**
+     * Sends an extra ("untimed") ping on every enabled link. This precedes every 8191st data packet (knet-wire 2.4).
+     */
     public void pingAllUntimed() {
         for (Host host : hosts.all()) {
             for (int number = 0; number < Knet.MAX_LINKS; number++) {

@@ -11,7 +11,7 @@ import carousel.knet.internal.connectivity.ConnectivityMonitor;
  * Periodically pings the links, marks unresponsive links as down (knet-wire 4.1, 4.2) and triggers path MTU discovery.
  */
 public final class Heartbeat {
-    /** libknet's fixed tick: intervals are rounded up to it. */
+    /** The heartbeat period, as in libknet. Ping intervals are rounded up to a multiple of it. */
     public static final long TICK_NANOS = 200_000_000L;
 
     private static final int TICKS_PER_ADJUSTMENT = 5;
@@ -76,13 +76,16 @@ public final class Heartbeat {
                 }
             }
             if (!canPing && !host.isReachable()) {
-                host.silence.pingSent(now); // a peer cannot respond to pings that cannot be sent
+                host.silence.pingSent(now); // count the peer as silent although no ping can be sent
             }
         }
         monitor.heartbeat();
     }
 
-    /** Returns whether a link stays up although its timeout has expired (knet-connectivity 3). */
+    /**
+     * Returns whether a timed-out link stays up, because few pings were missed or data still arrives (knet-connectivity
+     * 3).
+     */
     private boolean deservesMoreTime(Link link, boolean hasData, long now) {
         if (!monitor.isEnabled() || !link.isConnected()) {
             return false;

@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
 /** A peer node: its links, the links that currently carry data, and the receive state. */
 public final class Host {
     /**
-     * After the last data packet, duplicates or a ping that it overtook can still arrive for this many heartbeats: the
-     * current one and one full heartbeat.
+     * Duplicates and delayed pings can arrive for this many heartbeats after the last data packet: the rest of the
+     * current heartbeat and one full heartbeat.
      */
     private static final int HEARTBEATS_OF_DUPLICATES = 2;
 
-    /** A ping up to this much older than the newest one was delayed. If it is older, the peer's clock has restarted. */
+    /**
+     * A ping up to this much older than the newest counts as delayed. An even older one means that the peer's clock was
+     * reset.
+     */
     private static final long LATE_PING_NANOS = 10_000_000_000L;
 
     private static final long KEY_MISMATCH_NANOS = 60_000_000_000L;
@@ -47,7 +50,7 @@ public final class Host {
     private long newestPingNanos;
     private boolean isCarousel;
 
-    /** Unlike {@link #isCarousel}, this is kept while the peer is unreachable. */
+    /** The software that the peer last ran. Unlike {@link #isCarousel}, it is kept while the peer is unreachable. */
     private PeerKind kind = PeerKind.UNKNOWN;
 
     private boolean hadKeyMismatch;
@@ -120,7 +123,7 @@ public final class Host {
         return null;
     }
 
-    /** Returns the pings of the route in use, or null if the peer has no enabled link. */
+    /** Returns the ping history of the route in use, or null if the peer has no enabled link. */
     public @Nullable PingHistory routePings() {
         if (route() == Route.RELAYED) {
             return relay.pings();
@@ -168,7 +171,10 @@ public final class Host {
         return true;
     }
 
-    /** A lost ping on a spare path says nothing about the peer, so only pings on the route start a silence. */
+    /**
+     * Returns whether a link (null for the relay) carries the peer's data. Only pings on such a path measure its
+     * silence.
+     */
     private boolean isOnRoute(@Nullable Link link) {
         return link == null ? activeCount == 0 : !isReachable() || isActive(link);
     }
@@ -183,7 +189,10 @@ public final class Host {
         return kind == PeerKind.CAROUSEL;
     }
 
-    /** Records that the peer has shown in a pong that it is capable, which may precede its next ping. */
+    /**
+     * Records that a pong showed the peer to support reports and relaying. The pong may arrive before the peer's next
+     * ping.
+     */
     public void markCapable() {
         kind = PeerKind.CAROUSEL;
     }
@@ -194,7 +203,10 @@ public final class Host {
         keyMismatchNanos = now;
     }
 
-    /** Returns whether the peer is unreachable and has recently sent such a packet. */
+    /**
+     * Returns whether the peer is unreachable and sent a packet with a different key or crypto settings in the last
+     * minute.
+     */
     public boolean hasKeyMismatch(long now) {
         return hadKeyMismatch && !isReachable() && now - keyMismatchNanos < KEY_MISMATCH_NANOS;
     }
@@ -255,8 +267,8 @@ public final class Host {
     }
 
     /**
-     * Records that data arrived, even a duplicate. The next untimed ping then does not clear the duplicate window
-     * (knet-wire 3.7).
+     * Records that data arrived, even a duplicate. The next untimed (non-heartbeat) ping then does not clear the
+     * duplicate window (knet-wire 3.7).
      */
     public void dataReceived() {
         hasSentData = true;
@@ -277,15 +289,15 @@ public final class Host {
             kind = senderKind;
         }
         if (isLate) {
-            // libknet 1.25 processes such a ping anyway. It then mistakes a late 0 for a restart, clears the window,
-            // and delivers duplicates from other active links.
+            // Ignore a delayed ping. libknet 1.25 does not: it mistakes a late sequence number 0 for a restart, clears
+            // the duplicate window, and delivers duplicates from other active links.
             return false;
         }
         pinged = true;
         newestPingNanos = sentNanos;
         if (timed) {
-            // If the previous process exited before its next ping, all its pings carried the number 0. libknet misses
-            // such a restart and drops the new process's data as duplicates.
+            // If the peer's previous process sent data but exited before its next ping, all its pings had sequence
+            // number 0. libknet misses such a restart and drops the new process's data as duplicates.
             boolean hasExitedEarly = isCarousel && hasSentData && quietHeartbeats == HEARTBEATS_OF_DUPLICATES;
             boolean hasRestarted = sequence == 0 && (lastTimedSequence != 0 || hasExitedEarly);
             if (hasRestarted) {
@@ -316,7 +328,7 @@ public final class Host {
         quietHeartbeats = Math.min(quietHeartbeats + 1, HEARTBEATS_OF_DUPLICATES);
     }
 
-    /** Returns whether the peer's pings have Carousel's mark. */
+    /** Returns whether the peer's pings identify it as a Carousel node. */
     boolean isCarousel() {
         return isCarousel;
     }

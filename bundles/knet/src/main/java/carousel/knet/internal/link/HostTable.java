@@ -19,7 +19,7 @@ public final class HostTable {
         return page == null ? null : page[id & 0xff];
     }
 
-    /** Returns the host with any id, even one that is out of range, or null. */
+    /** Returns the host with this id, or null. Unlike {@link #get}, it accepts an id that is out of range. */
     public @Nullable Host find(int id) {
         return id < 0 || id > MAX_HOST_ID ? null : get(id);
     }

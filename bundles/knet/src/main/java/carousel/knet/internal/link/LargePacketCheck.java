@@ -5,7 +5,9 @@ package carousel.knet.internal.link;
  * MTU discovery would notice this only at its next run.
  */
 public final class LargePacketCheck {
-    /** The size field of these probes. Path MTU discovery never uses it, so the replies can be told apart. */
+    /**
+     * The value in the size field of this check's probes. Path MTU discovery never uses it, so replies are unambiguous.
+     */
     public static final int SIZE_MARK = 0;
 
     private static final int MISSES_TO_FAIL = 4;
@@ -49,7 +51,7 @@ public final class LargePacketCheck {
         return misses >= MISSES_TO_FAIL;
     }
 
-    /** Starts counting again, because the probes are smaller now. */
+    /** Resets the count of lost probes after the MTU was lowered. */
     public void restart() {
         misses = 0;
     }

@@ -38,7 +38,7 @@ public final class Link {
     public final PingHistory pings = new PingHistory();
     public final LargePacketCheck largePackets = new LargePacketCheck();
 
-    /** Whether data takes another path if there is one, although the link may be up (knet-connectivity 5). */
+    /** Whether data bypasses this link when another path exists, even if the link is up (knet-connectivity 5). */
     public boolean isAvoided;
 
     /** Whether the peer has announced that it closes this link, and the link has not recovered since. */
@@ -202,13 +202,13 @@ public final class Link {
         return isEnabled() && !wasEverUp;
     }
 
-    /** Stops preferring the link until it has answered a series of pings. */
+    /** Moves data to another path, if one exists, until this link has answered a series of pings. */
     public void avoid() {
         isAvoided = true;
         pings.suspect();
     }
 
-    /** Returns whether traffic should leave the link. */
+    /** Returns whether the link loses pings or large packets, so that data should take another path. */
     public boolean isFailing(long now) {
         return pings.isFailing(now) || largePackets.isBlocked();
     }
@@ -223,13 +223,11 @@ public final class Link {
         return mtu.isLimitSilent() || largePackets.isBlocked();
     }
 
-    /** Records a ping from the peer. */
     public void pingReceived(long now) {
         hasPingSinceResponse |= pings.isOverdue(now);
         lastPingReceivedNanos = now;
     }
 
-    /** Records a pong from the peer. */
     public void pongReceived(long now, long pingNanos, boolean isPeerCapable) {
         hasPingSinceResponse = false;
         if (host.pongReceived(pings, now, pingNanos) && isPeerCapable) {
@@ -237,7 +235,6 @@ public final class Link {
         }
     }
 
-    /** Returns the state for reports. */
     public PathState state(long now) {
         if (!hasOpenEndpoint()) {
             return PathState.DISABLED;

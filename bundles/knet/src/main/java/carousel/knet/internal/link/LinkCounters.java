@@ -14,8 +14,7 @@ public final class LinkCounters {
     public final TrafficCounter pathMtu = new TrafficCounter();
 
     /**
-     * Carousel's own control packets. The statistics have no field for them, and counting them as pings would look like
-     * heartbeat loss.
+     * Carousel's own control packets count as path MTU packets. Counting them as pings would look like heartbeat loss.
      */
     public final TrafficCounter otherControl = pathMtu;
 

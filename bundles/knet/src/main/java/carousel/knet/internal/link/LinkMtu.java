@@ -38,7 +38,7 @@ public final class LinkMtu {
         isLimitSilent = isSilent;
     }
 
-    /** Returns whether longer packets are lost without an error, as on a path with an MTU black hole. */
+    /** Returns whether the path drops packets above the MTU without reporting an error (an MTU black hole). */
     boolean isLimitSilent() {
         return isLimitSilent;
     }
@@ -52,7 +52,7 @@ public final class LinkMtu {
         return isKnown;
     }
 
-    /** Returns the most recent value, even if it is no longer trusted. */
+    /** Returns the last data MTU, even if it has since been marked as unknown. */
     public int dataMtuBytes() {
         return dataMtuBytes;
     }

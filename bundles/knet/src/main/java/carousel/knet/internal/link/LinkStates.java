@@ -104,8 +104,8 @@ public final class LinkStates {
     }
 
     /**
-     * Handles a packet that was too long for the transport and was not the current probe. If it may have been data, the
-     * link uses the safe minimum until the next discovery. A longer packet was a probe that was reported late or twice.
+     * Handles a packet, other than the current MTU probe, that the transport rejected as too long. If it could be data,
+     * the link uses the safe minimum MTU until the next discovery. Anything longer is an old probe and is ignored.
      */
     public void packetTooLong(Link link, int packetSizeBytes) {
         int maxDataPacketBytes = crypto.overhead().encryptedBytes(Data.HEADER_BYTES + dataMtuBytes);
@@ -131,12 +131,12 @@ public final class LinkStates {
         updateDataMtu();
     }
 
-    /** Applies a change of the links that are avoided, or of the relay. */
+    /** Selects a host's active links again after a link or the relay was taken into or out of use. */
     public void routeChanged(Host host) {
         selectActiveLinks(host, false);
     }
 
-    /** Lowers the MTU of a link that drops full packets, or blocks the link if that is impossible. */
+    /** Lowers the MTU of a link that drops full-size packets. If that is impossible, marks the link as failing. */
     public void largePacketsLost(Link link) {
         boolean canShrink =
                 !settings.isMtuManual() && dataMtuBytes > crypto.overhead().safeMinimumDataMtu();

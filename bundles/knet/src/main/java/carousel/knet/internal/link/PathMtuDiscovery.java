@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>libknet waits a full heartbeat timeout for each probe, and much longer with crypto, so it needs minutes on a path
  * that silently drops large packets. This class uses a short timeout, and confirms only the final result with the full
- * ("patient") timeout. If the smallest unanswered size then passes, the peer is merely slow, and the search restarts
- * with the full timeout for every probe.
+ * timeout. If the smallest unanswered size then passes, the peer is merely slow, and the search restarts with the full
+ * timeout for every probe.
  *
  * <p>A lost probe must not be mistaken for a limit, because an MTU below the safe minimum blocks the link until the
  * next search. So a probe with the full timeout is sent several times if its size should pass or pings are being lost.
@@ -33,13 +33,13 @@ public final class PathMtuDiscovery {
         TOO_LONG
     }
 
-    /** Enough for two binary searches, with a margin. */
+    /** The maximum number of probes per discovery: enough for two binary searches, with a margin. */
     private static final int MAX_ATTEMPTS = 50;
 
     private static final int COPIES_OF_DOUBTFUL_PROBE = 12;
     private static final int MAX_ON_WIRE_BYTES = 65_535;
 
-    /** The short timeout. A peer that answers pings answers a probe within this time plus a few round trips. */
+    /** The timeout of a probe during the binary search is this time plus a few round trips. */
     private static final long SHORT_TIMEOUT_NANOS = 100_000_000L;
 
     private static final int SHORT_TIMEOUT_ROUND_TRIPS = 4;
@@ -70,7 +70,7 @@ public final class PathMtuDiscovery {
     /** The result of the previous search, or the size that every network must carry if that is larger. */
     private int expectedBytes = CryptoOverhead.IPV4_MINIMUM_BYTES;
 
-    /** Whether {@link #badBytes} failed by a timeout and not by an error. */
+    /** Whether the probe of size {@link #badBytes} timed out, as opposed to being rejected with an error. */
     private boolean isBadSilent;
 
     private int reportedMtuBytes;
@@ -187,7 +187,7 @@ public final class PathMtuDiscovery {
             return;
         }
         if (owner.pings.isFailing(loop.nanoTime())) {
-            abort(); // the probes are lost or late regardless of their size
+            abort(); // pings fail too, so the lost probe says nothing about the MTU
             force();
             return;
         }

@@ -2,7 +2,7 @@ package carousel.knet.internal.link;
 
 /** The last 64 pings on one path, and the loss, delay and health that follow from them (knet-connectivity 3). */
 public final class PingHistory {
-    /** The loss from which a path is probed continuously and is not used as an alternative. */
+    /** At or above this loss, a path is probed continuously and does not take over traffic from other paths. */
     public static final int HIGH_LOSS_PERCENT = 10;
 
     /** A path can fail only after this many consecutive pings without a response. */
@@ -11,7 +11,7 @@ public final class PingHistory {
     private static final int CAPACITY = Long.SIZE;
     private static final int LOSS_WINDOW = 32;
 
-    /** This many consecutive lost pings are an outage, which says nothing about the loss after it. */
+    /** This many consecutive lost pings are an outage. They stop counting as packet loss once a response arrives. */
     private static final int OUTAGE_PINGS = 10;
 
     private static final int RESPONSES_TO_WORK = 2;
@@ -90,13 +90,15 @@ public final class PingHistory {
         answered |= -answered;
     }
 
-    /** Requires a new series of responses before the path counts as healthy. */
+    /** Marks the path as suspect until it has answered a series of pings in time. */
     public void suspect() {
         isSuspect = true;
         timelyResponses = 0;
     }
 
-    /** Starts or ends the suspicion of the path. Call it periodically. */
+    /**
+     * Marks the path as suspect if a pong is overdue, and clears the mark once it has recovered. Call it periodically.
+     */
     public void update(long now) {
         if (isOverdue(now)) {
             suspect();
@@ -166,7 +168,7 @@ public final class PingHistory {
         return Math.min(MAX_TIMEOUT_NANOS, MIN_TIMEOUT_NANOS + 2 * roundTripNanos());
     }
 
-    /** Returns the share of lost pings among the last 32 whose response can no longer be expected. */
+    /** Returns the percentage of the last 32 pings that were lost. Pings whose pong may still arrive are skipped. */
     public int lossPercent(long now) {
         long pendingNanos = MIN_TIMEOUT_NANOS + 2 * roundTripNanos();
         int pending = 0;

@@ -13,14 +13,14 @@ public final class ProcessExitDetector {
     private static final int HEARTBEATS_OF_SILENCE = 2;
 
     /**
-     * Packets that arrive within this many heartbeats of the report may have been sent before the exit. The number
-     * covers the current heartbeat and one full heartbeat.
+     * Packets that arrive within this many heartbeats (the current one and a full one) of a closed-port error may have
+     * been sent before the exit.
      */
     private static final int HEARTBEATS_OF_LATE_PACKETS = 2;
 
     /**
-     * A report still counts this many heartbeats after the link went down. An exiting process may accept one more
-     * connection, so its link goes down before the next attempt is refused about 100 ms later.
+     * A closed-port error still counts this many heartbeats after the link went down. An exiting process may accept one
+     * more connection, so its link goes down before the next attempt is refused about 100 ms later.
      */
     private static final int HEARTBEATS_OF_LATE_REPORTS = 3;
 
@@ -58,7 +58,9 @@ public final class ProcessExitDetector {
         }
     }
 
-    /** Disregards earlier reports, because the peer has announced that it closes a port and keeps running. */
+    /**
+     * Disregards earlier closed-port errors, because the peer has announced that it closes a link but keeps running.
+     */
     public void closingAnnounced() {
         heartbeatsSinceClosed = 0;
     }
@@ -69,7 +71,6 @@ public final class ProcessExitDetector {
         heartbeatsLeftForReport = !isReachable && heartbeatsLeft == 0 ? HEARTBEATS_OF_LATE_REPORTS : 0;
     }
 
-    /** Records that a packet from the peer arrived. */
     public void packetReceived() {
         hasReceivedSinceHeartbeat = true;
         heartbeatsLeft = 0;

@@ -12,7 +12,7 @@ public final class RelayPath {
     private long lastRoundNanos;
     private int nextCandidate;
 
-    /** Returns the relayed pings, through any node. */
+    /** Returns the history of the relayed pings to the peer, whichever node forwarded them. */
     public PingHistory pings() {
         return pings;
     }
@@ -32,12 +32,12 @@ public final class RelayPath {
         return isInUse;
     }
 
-    /** Returns whether other nodes are being tried. */
+    /** Returns whether a search for a relaying node is running. */
     public boolean isSearching() {
         return isSearching;
     }
 
-    /** Starts a search unless one is running, and returns how long it has run. */
+    /** Starts the search for a relaying node unless it is running, and returns its duration in nanoseconds. */
     public long search(long now) {
         if (!isSearching) {
             isSearching = true;
@@ -46,7 +46,7 @@ public final class RelayPath {
         return now - searchStartNanos;
     }
 
-    /** Starts a round of the search if the previous one is at least this old, and returns whether it did. */
+    /** Starts a round of pings to candidate relays if {@code intervalNanos} has passed, and returns whether it did. */
     public boolean startRound(long now, long intervalNanos) {
         if (now != searchStartNanos && now - lastRoundNanos < intervalNanos) {
             return false;
@@ -55,13 +55,13 @@ public final class RelayPath {
         return true;
     }
 
-    /** Returns the next index in a round robin over the hosts. */
+    /** Returns the index of the next host to try as a relay, in round-robin order. */
     public int nextCandidate(int hostCount) {
         nextCandidate = (nextCandidate + 1) % hostCount;
         return nextCandidate;
     }
 
-    /** Ends the search with a node that has forwarded a response. */
+    /** Ends the search and selects as the relay a node that has forwarded a pong. */
     public void found(Host relay) {
         via = relay;
         isSearching = false;

@@ -2,7 +2,7 @@ package carousel.knet.internal.link;
 
 /**
  * Measures how long a peer has not responded on any path (knet-connectivity 4). The time starts at the first ping after
- * the newest answered one. The time since the peer's last packet would overestimate a pause by up to a ping interval.
+ * the newest answered one. Starting at the peer's last packet would overestimate a pause by up to a ping interval.
  */
 public final class SilenceClock {
     private boolean isRunning;
@@ -13,7 +13,7 @@ public final class SilenceClock {
     /** The part of the silence during which this node was paused. */
     private long pausedNanos;
 
-    /** Records a ping, or that a ping could not be sent. */
+    /** Starts measuring the silence unless already started. Also called when a ping was due but could not be sent. */
     public void pingSent(long now) {
         if (!isRunning) {
             isRunning = true;
@@ -39,7 +39,7 @@ public final class SilenceClock {
         pausedNanos = Math.min(pausedNanos, Math.max(0, nextPingAgeNanos));
     }
 
-    /** Excludes a pause of this node that has just ended. */
+    /** Subtracts a scheduling pause of this node, which has just ended, from the peer's silence. */
     public void paused(long now, long pauseNanos) {
         pausedNanos = Math.min(pausedNanos + pauseNanos, wallNanos(now));
     }

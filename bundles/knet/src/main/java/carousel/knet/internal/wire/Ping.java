@@ -30,12 +30,12 @@ public final class Ping {
 
     private static final int CAROUSEL_MARK = 'C' << 24 | 'r' << 16 | 's' << 8 | 'l';
 
-    /** The highest byte of the seconds. It has no effect on {@link #nanoTime}, where it overflows completely. */
+    /** Offset of the capability level, in the highest byte of the seconds. {@link #nanoTime} ignores this byte. */
     private static final int LEVEL_OFFSET = TIME_OFFSET + Long.BYTES - 1;
 
     private static final byte LEVEL = 1;
 
-    /** Set in the level byte of a pong by a capable responder. */
+    /** The bit in a pong's capability level which shows that the responder sends reports and relays packets. */
     private static final int CAPABLE_RESPONDER = 0x40;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -73,7 +73,7 @@ public final class Ping {
         buffer.put(at + LEVEL_OFFSET, LEVEL);
     }
 
-    /** Marks a pong as sent by a node that reports and relays. Other nodes must get their time back unchanged. */
+    /** Marks a pong as sent by a node that reports and relays, but only if the ping came from such a node too. */
     public static void putResponderCapability(ByteBuffer buffer, int at) {
         if (senderKind(buffer, at) == PeerKind.CAROUSEL) {
             buffer.put(at + LEVEL_OFFSET, (byte) (buffer.get(at + LEVEL_OFFSET) | CAPABLE_RESPONDER));

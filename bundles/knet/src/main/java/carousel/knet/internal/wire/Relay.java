@@ -14,7 +14,7 @@ public final class Relay {
     /** Length of the header. The MTU calculation leaves 12 bytes unused in a data packet, so the header always fits. */
     public static final int HEADER_BYTES = 8;
 
-    /** Maximum length of the packet, which every IP network carries. */
+    /** Maximum length of a relayed packet. Every IP network carries this size. */
     public static final int MAX_BYTES = 508;
 
     private static final int TARGET_OFFSET = 6;

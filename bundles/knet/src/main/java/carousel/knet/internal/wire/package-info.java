@@ -1,6 +1,6 @@
 /**
- * Reads, writes, validates and describes knet packets directly in a big-endian buffer, without allocating objects for
- * them (knet-wire 1).
+ * Reads, writes, validates and describes knet packets directly in a big-endian buffer (knet-wire 1). Only connectivity
+ * reports are parsed into objects.
  */
 @NullMarked
 package carousel.knet.internal.wire;

@@ -142,7 +142,7 @@ final class Completer {
         };
     }
 
-    /** Returns whether only options and their values follow the name of a cluster-wide administration command. */
+    /** Returns whether the word being completed is the first operand, that is, only options precede it. */
     private static boolean isFirstOperand(List<String> words) {
         int next = 1;
         while (next < words.size() && words.get(next).startsWith("-")) {
@@ -151,7 +151,7 @@ final class Completer {
         return next == words.size();
     }
 
-    /** Returns "all", and the list typed so far with each node appended after its last comma. */
+    /** Returns the completions of a comma-separated list of nodes: "all", and the list so far plus each id or name. */
     private List<String> nodeLists(String prefix) {
         String chosen = prefix.substring(0, prefix.lastIndexOf(',') + 1);
         List<String> lists = new ArrayList<>(List.of("all"));

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Formats a diagnosis as JSON. */
 final class DoctorJson {
     private DoctorJson() {}
 

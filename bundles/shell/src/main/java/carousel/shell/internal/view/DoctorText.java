@@ -124,7 +124,7 @@ final class DoctorText {
         return table;
     }
 
-    /** Lists findings, with the advice once after each run of the same kind. */
+    /** Lists findings, and prints the advice once after each group of findings of the same kind. */
     private static String section(String title, List<Finding> findings) {
         StringBuilder text = new StringBuilder("\n" + title + ":");
         for (int i = 0; i < findings.size(); i++) {

@@ -75,7 +75,7 @@ sealed interface ClusterEvent {
 
     /** A local client has connected or disconnected. */
     record Application(LocalNode local, String application, boolean isConnected) implements ClusterEvent {
-        /** Returns {@code PID.NAME}. */
+        /** Returns the {@code PID.NAME} part of the client's {@code CONNECTION.PID.NAME}. */
         String process() {
             return application.substring(application.indexOf('.') + 1);
         }

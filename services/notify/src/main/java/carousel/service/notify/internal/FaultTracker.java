@@ -36,7 +36,6 @@ final class FaultTracker {
         this.local = local;
     }
 
-    /** Returns the events that a new diagnosis causes. */
     List<ClusterEvent> update(Diagnosis diagnosis) {
         List<ClusterEvent> events = evictions(diagnosis);
         Map<Key, Finding> current = new LinkedHashMap<>();
@@ -57,7 +56,7 @@ final class FaultTracker {
         return events;
     }
 
-    /** Skips the evictions in the first diagnosis, which happened before notifications were started. */
+    /** Returns an event for each new eviction. Those in the first diagnosis predate the notifier and are skipped. */
     private List<ClusterEvent> evictions(Diagnosis diagnosis) {
         List<ClusterEvent> events = new ArrayList<>();
         for (NodeFault fault : diagnosis.failover().recentFaults()) {

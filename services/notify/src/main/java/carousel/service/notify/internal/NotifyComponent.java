@@ -44,7 +44,7 @@ public final class NotifyComponent {
     private static final long IDLE_THREAD_SECONDS = 60;
 
     /**
-     * The last sequence number of each receiver. It is static because DS replaces the component when the settings
+     * The last sequence number of each receiver. It is static because OSGi recreates the component when the settings
      * change.
      */
     private static final Map<String, AtomicLong> SEQUENCES = new ConcurrentHashMap<>();

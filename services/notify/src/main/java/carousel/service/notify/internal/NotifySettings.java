@@ -127,7 +127,9 @@ record NotifySettings(
         return events;
     }
 
-    /** A list with a mistake is ignored as a whole, so that a misspelt type is not lost. */
+    /**
+     * Parses a list of event types. Any mistake selects the defaults, so that events of a misspelt type are still sent.
+     */
     private static Set<EventType> types(
             Map<String, String> values, String key, Set<EventType> defaults, List<String> problems) {
         List<String> labels =

@@ -64,7 +64,7 @@ final class QuorumService implements GroupService {
         listeners.remove(listener);
     }
 
-    // ---- on the loop
+    // ---- on the event loop
 
     /** Reports the provider's quorum decision for a ring to the listeners, and to the ring's failure detection. */
     void decided(boolean quorate, RingId ring, List<Integer> members) {
