@@ -293,17 +293,17 @@ public final class ReplicatedState implements AutoCloseable {
         } else if (message instanceof StateMessage.Begin begin) {
             closeLog();
             exchange = StateExchange.started(sender, begin.number());
-            send(new StateMessage.PositionReport(sender, begin.number(), position, clockMillis.getAsLong()));
-        } else if (message instanceof StateMessage.PositionReport report
+            send(new StateMessage.Have(sender, begin.number(), position, clockMillis.getAsLong()));
+        } else if (message instanceof StateMessage.Have report
                 && running != null
-                && running.matches(report.initiator(), report.number())) {
+                && running.matches(report.beginner(), report.number())) {
             running.reports().put(sender, report);
             if (running.isComplete(members)) {
                 compare(running, report);
             }
         } else if (message instanceof StateMessage.State state
                 && running != null
-                && running.matches(state.initiator(), state.number())) {
+                && running.matches(state.beginner(), state.number())) {
             if (!position.equals(state.position())) {
                 machine.load(state.bytes());
                 position = state.position();
@@ -313,11 +313,11 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
-    private void compare(StateExchange complete, StateMessage.PositionReport last) {
+    private void compare(StateExchange complete, StateMessage.Have last) {
         if (complete.isUnanimous()) {
             agree(complete);
         } else if (complete.isStateSender(session.self(), members)) {
-            send(new StateMessage.State(last.initiator(), last.number(), position, applied, machine.save()));
+            send(new StateMessage.State(last.beginner(), last.number(), position, applied, machine.save()));
         }
     }
 

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param initiator the member that started the round, or null if it has not started yet
  * @param reports the reports received so far
  */
-record StateExchange(
-        @Nullable GroupMember initiator, long number, Map<GroupMember, StateMessage.PositionReport> reports) {
+record StateExchange(@Nullable GroupMember initiator, long number, Map<GroupMember, StateMessage.Have> reports) {
     static StateExchange notStarted() {
         return new StateExchange(null, 0, Map.of());
     }
@@ -35,7 +34,7 @@ record StateExchange(
 
     Position newest() {
         return reports.values().stream()
-                .map(StateMessage.PositionReport::position)
+                .map(StateMessage.Have::position)
                 .max(Position::compareTo)
                 .orElse(Position.NONE);
     }
@@ -58,7 +57,7 @@ record StateExchange(
 
     long latestClockMillis() {
         return reports.values().stream()
-                .mapToLong(StateMessage.PositionReport::clockMillis)
+                .mapToLong(StateMessage.Have::clockMillis)
                 .max()
                 .orElse(0);
     }

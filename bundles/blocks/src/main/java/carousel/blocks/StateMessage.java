@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A message between the members of a {@link ReplicatedState}: one byte for the kind, then the fields, big-endian. */
+/**
+ * A message between the members of a {@link ReplicatedState}: one byte for the kind, then the fields, big-endian. The
+ * nested records are implicitly public, so the API check does not allow renaming them or their components.
+ */
 sealed interface StateMessage {
     /** The size of the header that precedes a command. */
     int COMMAND_HEADER_BYTES = 1 + 2 * Long.BYTES;
@@ -31,11 +34,10 @@ sealed interface StateMessage {
     /**
      * Reports the version (position) of the sender's state.
      *
-     * @param initiator the member that started the state exchange
+     * @param beginner the member that started the state exchange
      * @param clockMillis the sender's clock, from which changes are numbered if no member has any state
      */
-    record PositionReport(GroupMember initiator, long number, Position position, long clockMillis)
-            implements StateMessage {}
+    record Have(GroupMember beginner, long number, Position position, long clockMillis) implements StateMessage {}
 
     /**
      * Transfers the newest state.
@@ -43,7 +45,7 @@ sealed interface StateMessage {
      * @param applied the number of each author's last applied command
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    record State(GroupMember initiator, long number, Position position, Map<Author, Long> applied, byte[] bytes)
+    record State(GroupMember beginner, long number, Position position, Map<Author, Long> applied, byte[] bytes)
             implements StateMessage {}
 
     /**
@@ -75,14 +77,14 @@ sealed interface StateMessage {
         if (this instanceof Begin begin) {
             return buffer(0, Long.BYTES).putLong(begin.number()).flip();
         }
-        if (this instanceof PositionReport report) {
-            return exchange(1, Long.BYTES, report.initiator(), report.number(), report.position())
+        if (this instanceof Have report) {
+            return exchange(1, Long.BYTES, report.beginner(), report.number(), report.position())
                     .putLong(report.clockMillis())
                     .flip();
         }
         if (this instanceof State state) {
             int length = Integer.BYTES + state.applied().size() * (Author.BYTES + Long.BYTES) + state.bytes().length;
-            ByteBuffer message = exchange(2, length, state.initiator(), state.number(), state.position())
+            ByteBuffer message = exchange(2, length, state.beginner(), state.number(), state.position())
                     .putInt(state.applied().size());
             state.applied().forEach((author, number) -> {
                 author.put(message);
@@ -106,7 +108,7 @@ sealed interface StateMessage {
         try {
             return switch (bytes.get()) {
                 case 0 -> new Begin(bytes.getLong());
-                case 1 -> new PositionReport(member(bytes), bytes.getLong(), position(bytes), bytes.getLong());
+                case 1 -> new Have(member(bytes), bytes.getLong(), position(bytes), bytes.getLong());
                 case 2 -> new State(member(bytes), bytes.getLong(), position(bytes), applied(bytes), rest(bytes));
                 case 3 ->
                     new Command(bytes.getLong(), bytes.getLong(), bytes.slice().asReadOnlyBuffer());

@@ -26,10 +26,10 @@ class PacketBatchesTest {
     }
 
     private void put(String source, int number, int length) throws InterruptedException {
-        ByteBuffer room = batches.nextBuffer();
-        assertNotNull(room);
-        int start = room.position();
-        room.putInt(number).position(start + length);
+        ByteBuffer buffer = batches.nextBuffer();
+        assertNotNull(buffer);
+        int start = buffer.position();
+        buffer.putInt(number).position(start + length);
         batches.add(source);
     }
 

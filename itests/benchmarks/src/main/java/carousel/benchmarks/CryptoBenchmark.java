@@ -53,7 +53,7 @@ public class CryptoBenchmark {
 
     private PacketCrypto crypto = newCrypto("jce", "none/md5");
     private ByteBuffer[] plains = {};
-    private ByteBuffer[] sealeds = {};
+    private ByteBuffer[] encryptedPackets = {};
     private ByteBuffer[] targets = {};
     private int next;
 
@@ -62,17 +62,17 @@ public class CryptoBenchmark {
     public void setUp() {
         crypto = newCrypto(provider, pair);
         plains = new ByteBuffer[packets];
-        sealeds = new ByteBuffer[packets];
+        encryptedPackets = new ByteBuffer[packets];
         targets = new ByteBuffer[packets];
         Random random = new Random(1);
         byte[] bytes = new byte[packetBytes];
         for (int packet = 0; packet < packets; packet++) {
             random.nextBytes(bytes);
             plains[packet] = ByteBuffer.allocateDirect(packetBytes).put(bytes).flip();
-            sealeds[packet] = ByteBuffer.allocateDirect(crypto.sealedBytes(packetBytes));
+            encryptedPackets[packet] = ByteBuffer.allocateDirect(crypto.sealedBytes(packetBytes));
             targets[packet] = ByteBuffer.allocateDirect(crypto.sealedBytes(packetBytes));
-            crypto.seal(plains[packet], sealeds[packet]);
-            sealeds[packet].flip();
+            crypto.seal(plains[packet], encryptedPackets[packet]);
+            encryptedPackets[packet].flip();
         }
     }
 
@@ -96,7 +96,7 @@ public class CryptoBenchmark {
     public ByteBuffer open() {
         int packet = turn();
         ByteBuffer target = targets[packet].clear();
-        if (!crypto.open(sealeds[packet], target)) {
+        if (!crypto.open(encryptedPackets[packet], target)) {
             throw new IllegalStateException("a good packet was refused");
         }
         return target;

@@ -17,9 +17,9 @@ public final class SpeedGuard {
     private static final long ROUND_NANOS = 100_000_000;
 
     /** Rounds go on until the code is compiled, which a busy machine delays. */
-    private static final int MOST_ROUNDS = 100;
+    private static final int MAX_ROUNDS = 100;
 
-    private static final int LEAST_ROUNDS = 8;
+    private static final int MIN_ROUNDS = 8;
     private static final int BATCH = TotemRingBenchmark.BATCH;
     private static final ByteBuffer PACKET = ByteBuffer.allocateDirect(1400);
     private static final ByteBuffer COPY = ByteBuffer.allocateDirect(PACKET.capacity());
@@ -42,9 +42,7 @@ public final class SpeedGuard {
                 new Work("link in clear, 1400 B", link(1400), 2))) {
             double baselineNanos = Double.MAX_VALUE;
             double workNanos = Double.MAX_VALUE;
-            for (int round = 0;
-                    round < (workNanos / baselineNanos <= work.limit ? LEAST_ROUNDS : MOST_ROUNDS);
-                    round++) {
+            for (int round = 0; round < (workNanos / baselineNanos <= work.limit ? MIN_ROUNDS : MAX_ROUNDS); round++) {
                 baselineNanos = Math.min(baselineNanos, nanos(SpeedGuard::baseline));
                 workNanos = Math.min(workNanos, nanos(work.batch));
             }

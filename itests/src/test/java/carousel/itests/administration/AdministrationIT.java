@@ -77,7 +77,7 @@ class AdministrationIT {
     }
 
     private void onlyNodesWithTheKeyTakePart() throws Exception {
-        Await.untilHolds(
+        Await.untilAsserted(
                 "the commands are there", TIMEOUT, () -> assertFails("on all ring", "is disabled on this node"));
         assertFalse(node(1).shell("cpg groups").contains("carousel.administration"));
         node(1).shell("keygen -k " + directory.resolve("key"));
@@ -155,8 +155,8 @@ class AdministrationIT {
     }
 
     private void rollsBackWhenInitiatorDiesAndUpdatesItLater() throws Exception {
-        Path deadly = signed("3", Map.of("Kills", "node3"));
-        assertThrows(IOException.class, () -> node(3).shell("deploy " + deadly));
+        Path crashingBundle = signed("3", Map.of("Kills", "node3"));
+        assertThrows(IOException.class, () -> node(3).shell("deploy " + crashingBundle));
         assertEquals(9, node(3).awaitExit());
         awaitOrders("1 -", "1 -", "");
         assertContains(node(1).log(), "bundle orders 3.0.0 runs");
@@ -251,16 +251,16 @@ class AdministrationIT {
     }
 
     private List<String> orders() throws IOException {
-        List<String> told = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
         for (NodeProcess node : nodes) {
             Path file = node.state().resolve("orders");
-            told.add(Files.exists(file) ? Files.readString(file) : "");
+            reported.add(Files.exists(file) ? Files.readString(file) : "");
         }
-        return told;
+        return reported;
     }
 
     private void awaitOrders(String... expected) throws InterruptedException {
-        Await.untilHolds("versions and settings", TIMEOUT, () -> assertEquals(List.of(expected), orders()));
+        Await.untilAsserted("versions and settings", TIMEOUT, () -> assertEquals(List.of(expected), orders()));
     }
 
     /** Runs a line on node 1, and returns its output. */

@@ -75,21 +75,22 @@ class SignedDeploymentIT {
         Files.writeString(
                 home.resolve("etc/framework.properties"),
                 "carousel.signers=${carousel.etc}/signers.p12\ncarousel.signers.password=" + PASSWORD + "\n");
-        UnpackedNode node = unsecured.another();
+        UnpackedNode node = unsecured.startAnother();
         try {
             node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
-            Path told = directory.resolve("told");
-            ProbeBundle.drop(home.resolve("deploy/unsigned.jar"), "1.0.0", told);
+            Path markerFile = directory.resolve("told");
+            ProbeBundle.drop(home.resolve("deploy/unsigned.jar"), "1.0.0", markerFile);
             node.await(
                     "it is refused", () -> node.console().contains("unsigned.jar is not deployed: it is not signed"));
             Path signed = directory.resolve("signed.jar");
-            ProbeBundle.drop(signed, "1.0.1", told);
+            ProbeBundle.drop(signed, "1.0.1", markerFile);
             run("jarsigner", "-keystore", keys.toString(), "-storepass", PASSWORD, signed.toString(), "me");
-            assertFalse(Files.exists(told), "the unsigned one did not run");
+            assertFalse(Files.exists(markerFile), "the unsigned one did not run");
             Files.move(signed, home.resolve("deploy/signed.jar"));
             node.await(
                     "the signed one runs",
-                    () -> Files.exists(told) && Files.readString(told).equals("1.0.1"));
+                    () -> Files.exists(markerFile)
+                            && Files.readString(markerFile).equals("1.0.1"));
             node.await(
                     "it is in the log",
                     () -> node.console().contains("bundle " + ProbeBundle.NAME + " 1.0.1 was deployed from file:"));
@@ -103,11 +104,11 @@ class SignedDeploymentIT {
         }
         Files.writeString(
                 home.resolve("etc/framework.properties"), "carousel.signers.of=all\n", StandardOpenOption.APPEND);
-        UnpackedNode refused = unsecured.another();
+        UnpackedNode refused = unsecured.startAnother();
         assertEquals(1, refused.awaitEnd(), refused::console);
         assertTrue(refused.console().contains(".jar is not installed: it is not signed"), refused.console());
         signAll(home.resolve("bundles"), keys);
-        UnpackedNode accepted = unsecured.another();
+        UnpackedNode accepted = unsecured.startAnother();
         try {
             accepted.await(
                     "the node is ready", () -> Files.exists(accepted.state().resolve("ready")));
@@ -135,10 +136,12 @@ class SignedDeploymentIT {
         }
     }
 
-    private static void run(String... words) throws Exception {
-        words[0] = Path.of(System.getProperty("java.home"), "bin", words[0]).toString();
-        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), said);
+    private static void run(String... arguments) throws Exception {
+        arguments[0] =
+                Path.of(System.getProperty("java.home"), "bin", arguments[0]).toString();
+        Process process =
+                new ProcessBuilder(arguments).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output);
     }
 }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RingText;
+import carousel.itests.fixture.RingOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ class AccessIT {
     }
 
     /** Runs a client as an unprivileged user. */
-    private static ProgramRun runAsStranger(int node) throws IOException, InterruptedException {
+    private static ProgramRun runAsUnlistedUser(int node) throws IOException, InterruptedException {
         return run(
                 node,
                 "setpriv",
@@ -81,15 +81,15 @@ class AccessIT {
     }
 
     private static void assertRefused(String when) throws IOException, InterruptedException {
-        ProgramRun daemon = runAsStranger(DAEMON);
-        ProgramRun node = runAsStranger(NODE);
+        ProgramRun daemon = runAsUnlistedUser(DAEMON);
+        ProgramRun node = runAsUnlistedUser(NODE);
         assertEquals(daemon, node, when);
         assertTrue(node.errors().contains("error 11") || node.errors().contains("CS_ERR_ACCESS"), node::errors);
     }
 
-    private static void assertLetIn(String when) throws IOException, InterruptedException {
-        ProgramRun daemon = runAsStranger(DAEMON);
-        assertEquals(daemon, runAsStranger(NODE), when);
+    private static void assertAdmitted(String when) throws IOException, InterruptedException {
+        ProgramRun daemon = runAsUnlistedUser(DAEMON);
+        assertEquals(daemon, runAsUnlistedUser(NODE), when);
         assertEquals("totem.version (u32) = 2\n", daemon.output(), daemon::errors);
     }
 
@@ -98,7 +98,7 @@ class AccessIT {
     void deniesAndLogsUnlistedUsers() throws Exception {
         assertRefused("without any rule");
         for (int node : new int[] {DAEMON, NODE}) {
-            Await.until("node " + node + " tells it", NamespaceRing.PATIENCE, () -> denials(node) > 0);
+            Await.until("node " + node + " tells it", NamespaceRing.TIMEOUT, () -> denials(node) > 0);
         }
     }
 
@@ -118,7 +118,7 @@ class AccessIT {
                     }
                 }
                 if (value.equals("u8 1")) {
-                    assertLetIn(key + " " + value);
+                    assertAdmitted(key + " " + value);
                 } else {
                     assertRefused(key + " " + value);
                 }
@@ -139,13 +139,13 @@ class AccessIT {
                                 + "\\n}\\n' > /etc/corosync/uidgid.d/stranger");
             }
             administer(DAEMON, "corosync-cfgtool", "-R");
-            Await.untilHolds("both have followed the reload", NamespaceRing.PATIENCE, () -> assertLetIn(rule));
+            Await.untilAsserted("both have followed the reload", NamespaceRing.TIMEOUT, () -> assertAdmitted(rule));
             for (int node : new int[] {DAEMON, NODE}) {
                 administer(node, "rm", "/etc/corosync/uidgid.d/stranger");
             }
             administer(NODE, "corosync-cfgtool", "-R");
-            Await.untilHolds(
-                    "both have followed the reload", NamespaceRing.PATIENCE, () -> assertRefused("without " + rule));
+            Await.untilAsserted(
+                    "both have followed the reload", NamespaceRing.TIMEOUT, () -> assertRefused("without " + rule));
         }
     }
 
@@ -157,10 +157,10 @@ class AccessIT {
         int attempts = 0;
         try {
             do {
-                ProgramRun refused = runAsStranger(NODE);
+                ProgramRun refused = runAsUnlistedUser(NODE);
                 assertTrue(!refused.output().contains("totem.version"), refused::output);
                 attempts++;
-            } while (!RingText.members(ring.node(NODE).shell("carousel:ring")).equals(List.of(NODE))
+            } while (!RingOutput.members(ring.node(NODE).shell("carousel:ring")).equals(List.of(NODE))
                     && attempts < 1000);
         } finally {
             ring.cluster().run("resume", Integer.toString(DAEMON));
@@ -185,10 +185,10 @@ class AccessIT {
         try {
             Await.until(
                     "the program is connected",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> run(NODE, "ls", "/dev/shm").output().contains(left));
         } finally {
-            stopInItsTracks(ring.node(NODE).pid()); // otherwise the node might notice the client's exit and clean up
+            suspend(ring.node(NODE).pid()); // otherwise the node might notice the client's exit and clean up
             program.destroyForcibly().waitFor();
             ring.node(NODE).kill();
         }
@@ -198,12 +198,12 @@ class AccessIT {
         assertFalse(run(NODE, "ls", "/dev/shm").output().contains(left));
     }
 
-    private static void stopInItsTracks(long pid) throws IOException, InterruptedException {
+    private static void suspend(long pid) throws IOException, InterruptedException {
         administer(NODE, "kill", "-STOP", Long.toString(pid));
         Path stat = Path.of("/proc", Long.toString(pid), "stat");
         Await.until(
                 "process " + pid + " is stopped",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> Files.readString(stat).matches("(?s).*\\) T .*"));
     }
 }

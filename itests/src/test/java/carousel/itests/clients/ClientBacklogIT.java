@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Clients;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeMemory;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -33,7 +33,7 @@ class ClientBacklogIT {
     static void start() throws Exception {
         Optional<String> missing = Clients.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        peer = RealCluster.buildMisusePeer(directory).toString();
+        peer = CorosyncCluster.buildMisusePeer(directory).toString();
         clients = new Clients(new NamespaceRing(directory, 0, 2, "--token", "5000", "--sched-rr", "no"), directory);
     }
 
@@ -59,7 +59,7 @@ class ClientBacklogIT {
                 assertEquals(complete, withoutRetryNotices(sender.end("read")));
                 Await.until(
                         "the node has returned the memory",
-                        NamespaceRing.PATIENCE,
+                        NamespaceRing.TIMEOUT,
                         () -> fullKilobytes - NodeMemory.anonymousKilobytes(senderNode) > 80 << 10);
             }
             assertEquals(complete, receiver.end("read"));

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import carousel.itests.fixture.LoneNode;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
+import carousel.itests.fixture.SingleNodeCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,9 +52,9 @@ class ClientStartIT {
 
     @BeforeEach
     void configure() throws Exception {
-        Optional<String> missing = RealCluster.missing();
+        Optional<String> missing = CorosyncCluster.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        LoneNode.configure(directory, "system {\n\tsched_rr: no\n}\n");
+        SingleNodeCluster.configure(directory, "system {\n\tsched_rr: no\n}\n");
     }
 
     private ProgramRun startAfter(String preparation) throws Exception {

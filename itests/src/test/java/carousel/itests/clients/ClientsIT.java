@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Clients;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeMemory;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.ToolText;
 import carousel.itests.fixture.traffic.GroupPeer;
 import carousel.itests.fixture.traffic.LoadPeer;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClientsIT {
-    private static final Duration TIMEOUT = NamespaceRing.PATIENCE;
+    private static final Duration TIMEOUT = NamespaceRing.TIMEOUT;
     private static final int DAEMON = 1;
     private static final int NODE = 3;
     private static final String GROUP = "clients";
@@ -68,10 +68,10 @@ class ClientsIT {
         Files.writeString(settings.resolve("framework.properties"), "carousel.ipc.client-backlog-mib=64\n");
         clients = Clients.start(directory);
         ring = clients.ring();
-        cpgPeer = RealCluster.buildPeer(directory);
-        ipcPeer = RealCluster.buildIpcPeer(directory);
-        misusePeer = RealCluster.buildMisusePeer(directory);
-        garbagePeer = RealCluster.buildGarbagePeer(directory);
+        cpgPeer = CorosyncCluster.buildPeer(directory);
+        ipcPeer = CorosyncCluster.buildIpcPeer(directory);
+        misusePeer = CorosyncCluster.buildMisusePeer(directory);
+        garbagePeer = CorosyncCluster.buildGarbagePeer(directory);
     }
 
     @AfterAll
@@ -113,26 +113,26 @@ class ClientsIT {
     }
 
     /** The resources that a node holds for its clients: shared memory files, mappings, and descriptors by kind. */
-    private record Holdings(long files, long mappings, Map<String, Long> descriptors) {
+    private record ClientResources(long files, long mappings, Map<String, Long> descriptors) {
         /** The node's own flight recorder may be there, too. */
         static boolean isOfClients(String line) {
             return (line.contains("qb-") || line.contains("corosync_zerocopy")) && !line.contains("blackbox");
         }
 
-        static Holdings now() throws IOException, InterruptedException {
+        static ClientResources now() throws IOException, InterruptedException {
             Path process = Path.of("/proc", Long.toString(pid()));
             long files = run(NODE, "ls", "/dev/shm")
                     .output()
                     .lines()
-                    .filter(Holdings::isOfClients)
+                    .filter(ClientResources::isOfClients)
                     .count();
             try (Stream<String> maps = Files.lines(process.resolve("maps"));
                     Stream<Path> descriptors = Files.list(process.resolve("fd"))) {
-                return new Holdings(
+                return new ClientResources(
                         files,
-                        maps.filter(Holdings::isOfClients).count(),
+                        maps.filter(ClientResources::isOfClients).count(),
                         descriptors.collect(
-                                Collectors.groupingBy(Holdings::kind, TreeMap::new, Collectors.counting())));
+                                Collectors.groupingBy(ClientResources::kind, TreeMap::new, Collectors.counting())));
             }
         }
 
@@ -147,7 +147,7 @@ class ClientsIT {
         }
 
         /** Only the sockets used to query the node, such as its shell, may have closed since. */
-        boolean isNoMoreThan(Holdings before) {
+        boolean isNoMoreThan(ClientResources before) {
             return files == before.files
                     && mappings == before.mappings
                     && descriptors.entrySet().stream()
@@ -160,9 +160,9 @@ class ClientsIT {
                 Files.readString(ring.node(NODE).state().resolve("pid")).strip());
     }
 
-    private static void awaitNothingLeft(Holdings before) throws InterruptedException {
+    private static void awaitNothingLeft(ClientResources before) throws InterruptedException {
         Await.until("nothing is left of the clients", TIMEOUT, () -> {
-            Holdings now = Holdings.now();
+            ClientResources now = ClientResources.now();
             if (now.isNoMoreThan(before)) {
                 return true;
             }
@@ -174,7 +174,7 @@ class ClientsIT {
     @Test
     @Order(1)
     void allLibraryCallsBehaveAsWithDaemon() throws Exception {
-        Holdings before = Holdings.now();
+        ClientResources before = ClientResources.now();
         ProgramRun daemon = api(DAEMON);
         assertEquals(0, daemon.status(), daemon::errors);
         assertTrue(daemon.output().contains("\nsam ended 0\n"), daemon::output);
@@ -186,7 +186,7 @@ class ClientsIT {
     @Test
     @Order(2)
     void hasSameLimitsAsDaemon() throws Exception {
-        String program = RealCluster.buildBorderPeer(directory).toString();
+        String program = CorosyncCluster.buildBorderPeer(directory).toString();
         ProgramRun daemon = run(DAEMON, program);
         assertEquals(0, daemon.status(), daemon::errors);
         assertTrue(daemon.output().endsWith("\nquorum_finalize 1\n"), daemon::output);
@@ -239,7 +239,7 @@ class ClientsIT {
     @Test
     @Order(5)
     void killedClientsLeakNothingAndDoNotAffectOthers() throws Exception {
-        Holdings before = Holdings.now();
+        ClientResources before = ClientResources.now();
         GroupPeer witness = member(NODE, "storm");
         try {
             ProgramRun storm = misuse(NODE, "storm", "1000", "7");
@@ -263,14 +263,14 @@ class ClientsIT {
     @Test
     @Order(6)
     void servesTwoHundredConcurrentClients() throws Exception {
-        Holdings before = Holdings.now();
+        ClientResources before = ClientResources.now();
         GroupPeer witness = member(NODE, "calm");
         try (BackgroundRun crowd = beginMisuse(NODE, "crowd", "200")) {
             crowd.awaitText("together 200\n");
             assertTrue(Long.parseLong(clients.value(NODE, "stats", "stats.ipcs.global.active")) > 200);
             witness.send(100, 1, "1500");
             witness.awaitCount(100, TIMEOUT);
-            crowd.say("go");
+            crowd.writeLine("go");
             witness.send(100, 2, "1500");
             witness.awaitCount(200, TIMEOUT);
             assertEquals(new ProgramRun(0, "together 200\ncrowd 200\n", ""), crowd.end());
@@ -284,7 +284,7 @@ class ClientsIT {
     @Test
     @Order(7)
     void protocolViolationsDoNotAffectOtherClients() throws Exception {
-        Holdings before = Holdings.now();
+        ClientResources before = ClientResources.now();
         GroupPeer witness = member(NODE, "calm");
         Traffic traffic = witness.traffic(1);
         try {
@@ -315,7 +315,7 @@ class ClientsIT {
     @Test
     @Order(8)
     void disconnectsOnlyClientThatNeverReads() throws Exception {
-        Holdings before = Holdings.now();
+        ClientResources before = ClientResources.now();
         GroupPeer sender = member(DAEMON, "lazy");
         GroupPeer witness = member(NODE, "lazy");
         try (BackgroundRun lazy = beginMisuse(NODE, "lazy", "60")) {
@@ -346,7 +346,7 @@ class ClientsIT {
     @Test
     @Order(9)
     void admitsNonReadingSenderUpToMemoryLimit() throws Exception {
-        Holdings before = Holdings.now();
+        ClientResources before = ClientResources.now();
         GroupPeer witness = member(NODE, "calm");
         try (BackgroundRun deaf = beginMisuse(NODE, "deaf", "300")) {
             deaf.awaitText("got all 1\n");
@@ -366,7 +366,7 @@ class ClientsIT {
     @Test
     @Order(9)
     void admitsClientsThatReadOnlyAfterEachMessage() throws Exception {
-        Holdings before = Holdings.now();
+        ClientResources before = ClientResources.now();
         String printed = "messages 1\nshared 1\nlong 1\nlongest in one piece 1\ngot all 1\n";
         assertEquals(printed, misuse(NODE, "stubborn", "200", "1").output());
         List<BackgroundRun> all = new ArrayList<>();
@@ -395,7 +395,7 @@ class ClientsIT {
     @Order(10)
     void releasesMemoryOfClosedConnections() throws Exception {
         NodeMemory.heapInUseKilobytes(pid()); // the first query makes the JVM open a socket
-        Holdings before = Holdings.now();
+        ClientResources before = ClientResources.now();
         List<String> held = new ArrayList<>();
         long[] heapKilobytes = new long[4];
         long[] residentKilobytes = new long[4];
@@ -468,7 +468,7 @@ class ClientsIT {
             assertEquals(new ProgramRun(0, service + " 0\n", ""), raw(DAEMON, "type", service));
             assertEquals(new ProgramRun(0, service + " 0\n", ""), raw(NODE, "type", service));
         }
-        Holdings before = Holdings.now();
+        ClientResources before = ClientResources.now();
         ProgramRun daemon = api(DAEMON);
         assertEquals(daemon.output(), api(NODE).output());
         assertEquals(

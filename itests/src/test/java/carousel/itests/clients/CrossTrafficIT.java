@@ -2,8 +2,8 @@ package carousel.itests.clients;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
 import carousel.itests.fixture.traffic.MessageLog;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that libcpg clients on a real daemon (1) and two Carousel nodes (2 and 3), two on each, see one order. */
 class CrossTrafficIT {
     private static final int[] NODES = {1, 2, 3};
-    private static final int AT_EACH = 2;
+    private static final int MEMBERS_PER_NODE = 2;
     private static final int MESSAGES = 300;
 
     @TempDir
@@ -32,16 +32,16 @@ class CrossTrafficIT {
         NamespaceRing ring = new NamespaceRing(directory, 1, 2, "--sched-rr", "no");
         List<GroupPeer> peers = new ArrayList<>();
         try {
-            Path program = RealCluster.buildPeer(directory);
+            Path program = CorosyncCluster.buildPeer(directory);
             for (int node : NODES) {
-                for (int i = 0; i < AT_EACH; i++) {
+                for (int i = 0; i < MEMBERS_PER_NODE; i++) {
                     Path log = directory.resolve("cross" + node + i);
                     peers.add(new CpgPeer(ring.cluster(), node, program, "cross", log));
                 }
             }
             int all = peers.size();
             for (GroupPeer peer : peers) {
-                peer.awaitMembers(all, NamespaceRing.PATIENCE);
+                peer.awaitMembers(all, NamespaceRing.TIMEOUT);
             }
             List<CompletableFuture<Void>> senders = new ArrayList<>();
             for (GroupPeer peer : peers) {
@@ -51,16 +51,16 @@ class CrossTrafficIT {
                 sender.get(120, TimeUnit.SECONDS);
             }
             for (GroupPeer peer : peers) {
-                peer.awaitCount((long) all * MESSAGES, NamespaceRing.PATIENCE);
+                peer.awaitCount((long) all * MESSAGES, NamespaceRing.TIMEOUT);
             }
             ring.kill(3);
-            List<GroupPeer> left = peers.subList(0, 2 * AT_EACH);
+            List<GroupPeer> left = peers.subList(0, 2 * MEMBERS_PER_NODE);
             for (GroupPeer peer : left) {
-                peer.awaitMembers(left.size(), NamespaceRing.PATIENCE);
+                peer.awaitMembers(left.size(), NamespaceRing.TIMEOUT);
                 peer.send(MESSAGES, 100 + peers.indexOf(peer), "64,1500");
             }
             for (GroupPeer peer : left) {
-                peer.awaitCount((long) (all + left.size()) * MESSAGES, NamespaceRing.PATIENCE);
+                peer.awaitCount((long) (all + left.size()) * MESSAGES, NamespaceRing.TIMEOUT);
             }
             MessageLog first = MessageLog.events(left.get(0).log(), all);
             for (GroupPeer peer : left) {

@@ -127,8 +127,8 @@ public class PacemakerIT {
         return done(node, "corosync-cpgtool").matches("(?s).*\\s" + node + " \\(.*");
     }
 
-    private void await(int node, String what, String... wanted) throws InterruptedException {
-        Await.until(what, TIMEOUT, () -> {
+    private void await(int node, String description, String... wanted) throws InterruptedException {
+        Await.until(description, TIMEOUT, () -> {
             String status = run(node, "crm_mon", "-1").output();
             for (String one : wanted) {
                 if (!status.contains(one)) {
@@ -139,8 +139,9 @@ public class PacemakerIT {
         });
     }
 
-    private int placeOfDummy(int asked) throws IOException, InterruptedException {
-        String text = run(asked, "crm_resource", "-r", "dummy", "-W").output().strip();
+    private int nodeOfDummy(int queriedNode) throws IOException, InterruptedException {
+        String text =
+                run(queriedNode, "crm_resource", "-r", "dummy", "-W").output().strip();
         assertTrue(text.startsWith("resource dummy is running on: node"), text);
         return Integer.parseInt(text.substring(text.length() - 1));
     }
@@ -163,11 +164,11 @@ public class PacemakerIT {
         assertTrue(refused.errors().contains("Could not shutdown (error = 10)"), refused::toString);
         ring.awaitRing(1, 2, 3);
 
-        int lost = placeOfDummy(1);
+        int lost = nodeOfDummy(1);
         int other = lost % 3 + 1;
         ring.kill(lost);
         await(other, "the resource moves", "OFFLINE: [ node" + lost + " ]", "Started node");
-        int next = placeOfDummy(other);
+        int next = nodeOfDummy(other);
         assertNotEquals(lost, next);
 
         int last = 6 - lost - next;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,9 +40,9 @@ class ShutdownVoteIT {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        Optional<String> missing = NamespaceRing.missing(1).or(RealCluster::missingLibraries);
+        Optional<String> missing = NamespaceRing.missing(1).or(CorosyncCluster::missingLibraries);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        votePeer = RealCluster.buildVotePeer(directory);
+        votePeer = CorosyncCluster.buildVotePeer(directory);
         ring = new NamespaceRing(directory, 1, 1, "--sched-rr", "no");
         for (int node : new int[] {DAEMON, NODE}) {
             run(node, "corosync-cmapctl", "-s", "cfg.shutdown_timeout", "u32", "2000");
@@ -75,7 +75,7 @@ class ShutdownVoteIT {
         return daemon;
     }
 
-    private static void assertSays(String output, String line) {
+    private static void assertPrints(String output, String line) {
         assertTrue(("\n" + output).contains("\n" + line), output);
     }
 
@@ -96,9 +96,9 @@ class ShutdownVoteIT {
                 "reply 2 yes",
                 "result 1 2000",
                 "seen 3 200");
-        assertSays(printed, "seen 3 2000: 0\n");
-        assertSays(printed, "result 1 300" + NOTHING_YET);
-        assertSays(printed, "result 1 2000" + BUSY);
+        assertPrints(printed, "seen 3 2000: 0\n");
+        assertPrints(printed, "result 1 300" + NOTHING_YET);
+        assertPrints(printed, "result 1 2000" + BUSY);
     }
 
     @Test
@@ -123,9 +123,9 @@ class ShutdownVoteIT {
                 "result 3 300",
                 "reply 1 no",
                 "result 3 1000");
-        assertSays(printed, "result 2 1000: 14\n");
-        assertSays(printed, "seen 1 2000: 0\n");
-        assertSays(printed, "result 3 1000" + BUSY);
+        assertPrints(printed, "result 2 1000: 14\n");
+        assertPrints(printed, "seen 1 2000: 0\n");
+        assertPrints(printed, "result 3 1000" + BUSY);
     }
 
     @Test
@@ -142,7 +142,7 @@ class ShutdownVoteIT {
                 "seen 2 300",
                 "reply 2 yes",
                 "result 1 1000");
-        assertSays(printed, "result 1 1000" + BUSY);
+        assertPrints(printed, "result 1 1000" + BUSY);
     }
 
     @Test
@@ -162,9 +162,9 @@ class ShutdownVoteIT {
                 "result 1 300",
                 "reply 2 no",
                 "result 1 1000");
-        assertSays(printed, "seen 1 1000: 0\n");
-        assertSays(printed, "result 1 300" + NOTHING_YET);
-        assertSays(printed, "result 1 1000" + BUSY);
+        assertPrints(printed, "seen 1 1000: 0\n");
+        assertPrints(printed, "result 1 300" + NOTHING_YET);
+        assertPrints(printed, "result 1 1000" + BUSY);
     }
 
     @Test
@@ -180,11 +180,11 @@ class ShutdownVoteIT {
                 "result 1 5000",
                 "seen 1 300",
                 "seen 2 200");
-        assertSays(printed, "result 1 5000" + BUSY);
-        assertSays(printed, "seen 1 300" + NOTHING_YET);
+        assertPrints(printed, "result 1 5000" + BUSY);
+        assertPrints(printed, "seen 1 300" + NOTHING_YET);
         String tracks = vote("track 1", "track 2", "asktracker 1 0", "seen 2 200", "seen 1 200");
-        assertSays(tracks, "asktracker 1 0" + BUSY);
-        assertSays(tracks, "seen 1 200: 0\n");
+        assertPrints(tracks, "asktracker 1 0" + BUSY);
+        assertPrints(tracks, "seen 1 200: 0\n");
     }
 
     /** Runs last, because it stops both. */
@@ -205,8 +205,8 @@ class ShutdownVoteIT {
                 "result 1 300",
                 "reply 3 yes",
                 "result 1 2000");
-        assertSays(printed, "result 1 300" + NOTHING_YET);
-        assertSays(printed, "result 1 2000" + OK);
+        assertPrints(printed, "result 1 300" + NOTHING_YET);
+        assertPrints(printed, "result 1 2000" + OK);
         assertEquals(0, ring.node(NODE).awaitExit());
     }
 }

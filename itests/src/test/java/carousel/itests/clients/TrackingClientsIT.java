@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Clients;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.ToolText;
 import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.IOException;
@@ -61,13 +61,13 @@ class TrackingClientsIT {
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         clients = Clients.start(directory);
         ring = clients.ring();
-        cpgPeer = RealCluster.buildPeer(directory);
-        Path watchPeer = RealCluster.buildWatchPeer(directory);
+        cpgPeer = CorosyncCluster.buildPeer(directory);
+        Path watchPeer = CorosyncCluster.buildWatchPeer(directory);
         assertEquals(new ProgramRun(0, "", ""), clients.run(NODE, "corosync-quorumtool", "-n", "" + OTHER, "-v", "3"));
         for (int node : new int[] {DAEMON, NODE}) {
             Await.until(
                     "the votes are known",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> clients.run(node, "corosync-quorumtool", "-s")
                             .output()
                             .contains("\nTotal votes:      5\n"));
@@ -156,7 +156,7 @@ class TrackingClientsIT {
         ring.awaitRing(DAEMON, NODE);
         Await.until(
                 "the daemon says who killed it",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> ring.log(OTHER).contains("Killed by node " + NODE));
         awaitNotices("has lost quorum", 2);
         assertFalse(
@@ -193,7 +193,7 @@ class TrackingClientsIT {
         for (int node : new int[] {DAEMON, NODE}) {
             Await.until(
                     "notifyd at " + node + " tells " + times + " times or more " + reported,
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> {
                         List<String> notices = allNotices(node);
                         if (notices.stream()
@@ -208,7 +208,7 @@ class TrackingClientsIT {
     }
 
     private static void awaitAfter(BackgroundRun run, String first, String then) throws InterruptedException {
-        Await.until(then + " after " + first, NamespaceRing.PATIENCE, () -> {
+        Await.until(then + " after " + first, NamespaceRing.TIMEOUT, () -> {
             String output = run.output();
             if (output.indexOf(then, output.indexOf(first)) < 0) {
                 throw new IllegalStateException(output);
@@ -266,15 +266,15 @@ class TrackingClientsIT {
         return KEYS.get(node).output().replaceAll("(join_count \\(u32\\)) = [0-9]+", "$1");
     }
 
-    private interface Told {
+    private interface NoticeSource {
         Object at(int node) throws IOException;
     }
 
-    private static void assertSame(Told reported) throws Exception {
+    private static void assertSame(NoticeSource reported) throws Exception {
         try {
             Await.until(
                     "both tell the same",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> reported.at(DAEMON).equals(reported.at(NODE)));
         } catch (AssertionError e) {
             assertEquals(reported.at(DAEMON), reported.at(NODE));

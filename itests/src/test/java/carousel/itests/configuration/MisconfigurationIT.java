@@ -77,13 +77,13 @@ class MisconfigurationIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path etc;
 
     @BeforeEach
     void makeDirectory() throws IOException {
-        etc = Files.createDirectory(folder.resolve("etc"));
+        etc = Files.createDirectory(directory.resolve("etc"));
     }
 
     private static Path distribution(String name) {
@@ -91,7 +91,7 @@ class MisconfigurationIT {
     }
 
     private String write(String totemLine, String sections) throws IOException {
-        return Files.writeString(folder.resolve("corosync.conf"), CONFIGURATION.formatted(totemLine) + sections)
+        return Files.writeString(directory.resolve("corosync.conf"), CONFIGURATION.formatted(totemLine) + sections)
                 .toString();
     }
 
@@ -105,7 +105,7 @@ class MisconfigurationIT {
                 "--etc",
                 etc.toString()));
         words.addAll(List.of(arguments));
-        return ProgramRun.of(folder, words);
+        return ProgramRun.of(directory, words);
     }
 
     private static void assertContains(String text, String... parts) {
@@ -162,7 +162,7 @@ class MisconfigurationIT {
     @Test
     void nodeStartsOnlyIfTheMissingModelIsInDeploy() throws Exception {
         String file = write(ZLIB, "");
-        Path deploy = Files.createDirectory(folder.resolve("deploy"));
+        Path deploy = Files.createDirectory(directory.resolve("deploy"));
         ProgramRun refused = run(
                 "minimal",
                 "node",
@@ -171,7 +171,7 @@ class MisconfigurationIT {
                 "--deploy",
                 deploy.toString(),
                 "--state",
-                folder.resolve("state").toString());
+                directory.resolve("state").toString());
         assertEquals(8, refused.status(), refused::toString);
         assertContains(refused.errors(), "totem.knet_compression_model is 'zlib'");
 
@@ -183,7 +183,7 @@ class MisconfigurationIT {
         }
         NodeProcess node = new NodeProcess(
                 distribution("minimal"),
-                folder.resolve("node"),
+                directory.resolve("node"),
                 List.of(),
                 "-c",
                 file,
@@ -204,10 +204,10 @@ class MisconfigurationIT {
         Files.writeString(
                 etc.resolve("org.apache.felix.fileinstall-more.cfg"),
                 "felix.fileinstall.dir = ${carousel.state}/more\n");
-        Files.createDirectories(folder.resolve("node/state/more"));
+        Files.createDirectories(directory.resolve("node/state/more"));
         NodeProcess node = new NodeProcess(
                 distribution("full"),
-                folder.resolve("node"),
+                directory.resolve("node"),
                 List.of(),
                 "-c",
                 write("", "notify {\nlog: yes\n}\n"),

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reloads the configuration under load, and checks that no message is lost and no new ring forms. */
 class ReloadIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     private ReloadRing reload;
     private NamespaceRing ring;
@@ -38,7 +38,7 @@ class ReloadIT {
     private void start(int real, int carousel, String... options) throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(real);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        reload = new ReloadRing(folder, real, carousel, options);
+        reload = new ReloadRing(directory, real, carousel, options);
         ring = reload.ring();
         nodes = real + carousel;
     }
@@ -51,7 +51,7 @@ class ReloadIT {
     /** Waits until these Carousel nodes have turned encryption on or off. */
     private void awaitEncryption(boolean sealed, Integer... ids) throws InterruptedException {
         for (int id : ids) {
-            Await.until("node " + id + (sealed ? " seals" : " sends in clear"), NamespaceRing.PATIENCE, () -> {
+            Await.until("node " + id + (sealed ? " seals" : " sends in clear"), NamespaceRing.TIMEOUT, () -> {
                 String text = ring.node(id).shell("carousel:providers");
                 boolean inUse = text.lines().anyMatch(line -> line.startsWith("crypto") && line.endsWith("in use"));
                 if (inUse != sealed) {
@@ -87,7 +87,7 @@ class ReloadIT {
                 int node = id;
                 Await.until(
                         "node " + id + " has the other key",
-                        NamespaceRing.PATIENCE,
+                        NamespaceRing.TIMEOUT,
                         () -> reload.keysTaken(node) == keys[node - 2] + 1);
             }
         });
@@ -142,9 +142,9 @@ class ReloadIT {
     }
 
     private void run(int id, String... command) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(ring.cluster().inside(id));
-        words.addAll(List.of(command));
-        assertEquals(0, new ProcessBuilder(words).inheritIO().start().waitFor(), String.join(" ", command));
+        List<String> arguments = new ArrayList<>(ring.cluster().inside(id));
+        arguments.addAll(List.of(command));
+        assertEquals(0, new ProcessBuilder(arguments).inheritIO().start().waitFor(), String.join(" ", command));
     }
 
     private void awaitGone(String network) throws InterruptedException {
@@ -152,7 +152,7 @@ class ReloadIT {
             int node = id;
             Await.until(
                     "node " + node + " has no link in " + network,
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> !ring.node(node).shell("carousel:links").contains(network));
         }
     }
@@ -160,7 +160,7 @@ class ReloadIT {
     private void awaitConnected(String network) throws InterruptedException {
         for (int id = 1; id <= nodes; id++) {
             int node = id;
-            Await.until("links of node " + node + " in " + network + " are up", NamespaceRing.PATIENCE, () -> {
+            Await.until("links of node " + node + " in " + network + " are up", NamespaceRing.TIMEOUT, () -> {
                 String text = ring.node(node).shell("carousel:links");
                 long up = text.lines()
                         .filter(line -> line.contains(network) && line.contains(" connected"))

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
-import carousel.itests.fixture.RingText;
+import carousel.itests.fixture.RingOutput;
 import carousel.itests.fixture.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak
 class ReloadMoreIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     private ReloadRing reload;
     private NamespaceRing ring;
@@ -44,7 +44,7 @@ class ReloadMoreIT {
     private void start(int real, int carousel, String... options) throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(real);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        reload = new ReloadRing(folder, real, carousel, options);
+        reload = new ReloadRing(directory, real, carousel, options);
         ring = reload.ring();
     }
 
@@ -69,7 +69,7 @@ class ReloadMoreIT {
             awaitDaemonKey(3, "runtime.votequorum.ev_barrier");
             Await.until(
                     "node 2 has a link to 3 again",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> ring.node(2).shell("carousel:links").contains("10.77.0.3"));
         });
         ring.start(3);
@@ -108,7 +108,7 @@ class ReloadMoreIT {
         awaitCompression(model);
         Await.until(
                 "the daemon's model is " + model,
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> ring.cluster()
                         .run("exec", "1", "corosync-cmapctl", "-g", "totem.knet_compression_model")
                         .strip()
@@ -122,7 +122,7 @@ class ReloadMoreIT {
             int node = id;
             Await.until(
                     "node " + id + " compresses by '" + model + "'",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> usedCompression(node).equals(model));
         }
     }
@@ -130,14 +130,14 @@ class ReloadMoreIT {
     private void awaitGone(int id, String address) throws InterruptedException {
         Await.until(
                 "node " + id + " has no link to " + address,
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> !ring.node(id).shell("carousel:links").contains(address));
     }
 
     private void awaitDaemonKey(long value, String key) throws InterruptedException {
         Await.until(
                 "the daemon's " + key + " is " + value,
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> reload.daemonKey("-g", key) == value);
     }
 
@@ -147,7 +147,7 @@ class ReloadMoreIT {
             int node = id;
             Await.until(
                     "node " + id + " has the token timeout " + millis,
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> ring.node(node)
                             .shell("carousel:cmapctl -g runtime.config.totem.token")
                             .endsWith("= " + millis));
@@ -174,7 +174,7 @@ class ReloadMoreIT {
             ring.node(2).shell("carousel:reload");
             awaitTokenTimeout(8650);
         });
-        String patient = reload.ringId(3);
+        String longTimeout = reload.ringId(3);
         ring.cluster().run("pause", "1");
         long held = System.nanoTime();
         Await.until(
@@ -183,7 +183,7 @@ class ReloadMoreIT {
                 () -> System.nanoTime() - held > Duration.ofSeconds(4).toNanos());
         ring.cluster().run("resume", "1");
         reload.underLoad(2, 3, () -> {});
-        assertEquals(patient, reload.ringId(3), "nobody is missed within 8650 ms");
+        assertEquals(longTimeout, reload.ringId(3), "nobody is missed within 8650 ms");
 
         edit("token: 8000", "token: 2000");
         reload.underLoad(3, 3, () -> {
@@ -196,10 +196,10 @@ class ReloadMoreIT {
         Await.until(
                 "the daemon is missed, and not as late as with what was before: some 19 s",
                 Duration.ofSeconds(15),
-                () -> RingText.members(ring.node(3).shell("carousel:ring")).size() == 2);
+                () -> RingOutput.members(ring.node(3).shell("carousel:ring")).size() == 2);
         ring.cluster().run("resume", "1");
         ring.awaitRing(1, 2, 3);
-        assertNotEquals(patient, reload.ringId(3));
+        assertNotEquals(longTimeout, reload.ringId(3));
         Matcher timeout = Pattern.compile("token timed out \\((\\d+)ms\\)")
                 .matcher(ring.logFile(2).substring(logged2) + ring.logFile(3).substring(logged3));
         assertTrue(timeout.find(), "the nodes tell why");
@@ -226,19 +226,19 @@ class ReloadMoreIT {
             awaitKeys(before, 2);
         });
 
-        Path key = Files.write(folder.resolve("key4"), ReloadRing.key(1));
+        Path key = Files.write(directory.resolve("key4"), ReloadRing.key(1));
         String text = Files.readString(ring.configuration(4)).replace("totem {", "totem {\n\tkeyfile: " + key);
-        NodeProcess fourth = ring.startStranger(4, Files.writeString(folder.resolve("fourth.conf"), text));
-        fourth.awaitMembers(NamespaceRing.PATIENCE, 4);
+        NodeProcess fourth = ring.startUnlistedNode(4, Files.writeString(directory.resolve("fourth.conf"), text));
+        fourth.awaitMembers(NamespaceRing.TIMEOUT, 4);
         reload.underLoad(3, 3, () -> {});
         ring.awaitRing(1, 2, 3);
-        fourth.awaitMembers(NamespaceRing.PATIENCE, 4);
+        fourth.awaitMembers(NamespaceRing.TIMEOUT, 4);
         assertEquals(0, fourth.stop(), fourth::log);
 
         Files.write(key, ReloadRing.key(2));
         fourth.restart();
-        fourth.awaitMembers(NamespaceRing.PATIENCE, 1, 2, 3, 4);
-        ring.node(2).awaitMembers(NamespaceRing.PATIENCE, 1, 2, 3, 4);
+        fourth.awaitMembers(NamespaceRing.TIMEOUT, 1, 2, 3, 4);
+        ring.node(2).awaitMembers(NamespaceRing.TIMEOUT, 1, 2, 3, 4);
         ring.cluster().run("wait", "-t", "40", "--members", "1,2,3,4", "1");
     }
 
@@ -305,7 +305,7 @@ class ReloadMoreIT {
             if (!ring.isReal(id)) {
                 Await.until(
                         "node " + id + " has read key " + count,
-                        NamespaceRing.PATIENCE,
+                        NamespaceRing.TIMEOUT,
                         () -> reload.keysTaken(node) == before[node - 1] + count);
             }
         }

@@ -31,8 +31,9 @@ public final class ReloadRing {
      * Nodes 1 to {@code real} are Corosync daemons and the others are Carousel nodes. See {@link NamespaceRing} for
      * {@code options}. The token timeout is long, so that a busy machine does not cause a new ring.
      */
-    public ReloadRing(Path folder, int real, int carousel, String... options) throws IOException, InterruptedException {
-        this(new NamespaceRing(folder, real, carousel, patient(options)), real + carousel);
+    public ReloadRing(Path directory, int real, int carousel, String... options)
+            throws IOException, InterruptedException {
+        this(new NamespaceRing(directory, real, carousel, withLongTokenTimeout(options)), real + carousel);
     }
 
     /** Uses an existing ring, and closes it if its nodes do not form a membership. */
@@ -53,7 +54,7 @@ public final class ReloadRing {
         }
     }
 
-    private static String[] patient(String... options) {
+    private static String[] withLongTokenTimeout(String... options) {
         return Stream.concat(Stream.of("--token", "3000"), Stream.of(options)).toArray(String[]::new);
     }
 
@@ -68,7 +69,7 @@ public final class ReloadRing {
     /** Waits until each member sees all members. */
     void awaitPeers() throws InterruptedException {
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(peers.size(), NamespaceRing.PATIENCE);
+            peer.awaitMembers(peers.size(), NamespaceRing.TIMEOUT);
         }
     }
 
@@ -133,7 +134,7 @@ public final class ReloadRing {
         GroupTraffic traffic = GroupTraffic.begin(peers, round, SIZES);
         change.run();
         traffic.awaitFlow();
-        traffic.finish(NamespaceRing.PATIENCE);
+        traffic.finish(NamespaceRing.TIMEOUT);
         traffic.assertSameEvents();
         assertEquals(before, ringId(observer));
     }
@@ -142,8 +143,8 @@ public final class ReloadRing {
     long daemonKey(String... cmapctl) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("exec", "1", "corosync-cmapctl"));
         command.addAll(List.of(cmapctl));
-        String answer = ring.cluster().run(command.toArray(String[]::new)).strip();
-        return Long.parseLong(answer.substring(answer.lastIndexOf(' ') + 1));
+        String response = ring.cluster().run(command.toArray(String[]::new)).strip();
+        return Long.parseLong(response.substring(response.lastIndexOf(' ') + 1));
     }
 
     /** Returns a knet counter of the daemon, such as {@code tx_crypt_packets}. */
@@ -154,13 +155,13 @@ public final class ReloadRing {
     /** Waits until the daemon counts more of these packets than now. */
     void awaitDaemonCounts(String counter) throws IOException, InterruptedException {
         long before = daemonPackets(counter);
-        Await.until("the daemon's " + counter + " grow", NamespaceRing.PATIENCE, () -> daemonPackets(counter) > before);
+        Await.until("the daemon's " + counter + " grow", NamespaceRing.TIMEOUT, () -> daemonPackets(counter) > before);
     }
 
     /** Waits until the daemon counts no more of these packets while traffic goes on. */
     void awaitDaemonCountsNoMore(String counter) throws InterruptedException {
         long[] last = {-1};
-        Await.until("the daemon's " + counter + " stand still", NamespaceRing.PATIENCE, () -> {
+        Await.until("the daemon's " + counter + " stand still", NamespaceRing.TIMEOUT, () -> {
             long before = last[0];
             last[0] = daemonPackets(counter);
             return last[0] == before;

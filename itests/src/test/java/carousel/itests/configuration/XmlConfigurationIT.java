@@ -32,16 +32,16 @@ class XmlConfigurationIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private ProgramRun check(String token) throws IOException, InterruptedException {
-        Path xml = Files.writeString(folder.resolve("corosync.xml"), XML.formatted(token));
-        Path file = folder.resolve("corosync.conf");
+        Path xml = Files.writeString(directory.resolve("corosync.xml"), XML.formatted(token));
+        Path file = directory.resolve("corosync.conf");
         Files.deleteIfExists(file);
-        ProgramRun converted = ProgramRun.of(folder, List.of(CONVERTER.toString(), xml.toString(), file.toString()));
+        ProgramRun converted = ProgramRun.of(directory, List.of(CONVERTER.toString(), xml.toString(), file.toString()));
         assertEquals(0, converted.status(), converted::errors);
         return ProgramRun.of(
-                folder,
+                directory,
                 List.of(
                         Path.of(System.getProperty("standard.dir"), "bin", "carousel-check")
                                 .toString(),

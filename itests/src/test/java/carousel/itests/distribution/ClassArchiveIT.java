@@ -21,30 +21,32 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class ClassArchiveIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void nodesUseTheArchiveUntilSomethingIsInstalled() throws Exception {
-        UnpackedNode first = UnpackedNode.start(Path.of(System.getProperty("minimal.archive")), folder);
-        assertEquals(new Used(false, false), usedByReady(first));
+        UnpackedNode first = UnpackedNode.start(Path.of(System.getProperty("minimal.archive")), directory);
+        assertEquals(new UsedCaches(false, false), usedByReady(first));
 
         List<Path> before = content();
         ProcessBuilder maker =
-                new ProcessBuilder(folder.resolve("bin/carousel-archive").toString()).redirectErrorStream(true);
+                new ProcessBuilder(directory.resolve("bin/carousel-archive").toString()).redirectErrorStream(true);
         maker.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process made = maker.start();
-        String said = new String(made.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, made.waitFor(), said);
-        assertEquals("", said);
+        String output = new String(made.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, made.waitFor(), output);
+        assertEquals("", output);
         assertEquals(
-                Stream.concat(before.stream(), Stream.of(folder.resolve("classes.jsa"), folder.resolve("bundle-cache")))
+                Stream.concat(
+                                before.stream(),
+                                Stream.of(directory.resolve("classes.jsa"), directory.resolve("bundle-cache")))
                         .sorted()
                         .toList(),
                 content(),
                 "nothing else is left behind");
 
-        UnpackedNode second = first.another();
-        assertEquals(new Used(true, true), usedByReady(second));
+        UnpackedNode second = first.startAnother();
+        assertEquals(new UsedCaches(true, true), usedByReady(second));
 
         // A replaced jar keeps the modification time of its build, and the directory's time does not change.
         Path jar = jar("carousel.shell");
@@ -52,12 +54,12 @@ class ClassArchiveIT {
         FileTime time = Files.getLastModifiedTime(jar);
         Files.write(jar, bytes);
         Files.setLastModifiedTime(jar, time);
-        UnpackedNode third = second.another();
-        assertEquals(new Used(true, false), usedByReady(third));
+        UnpackedNode third = second.startAnother();
+        assertEquals(new UsedCaches(true, false), usedByReady(third));
 
-        Files.setLastModifiedTime(folder.resolve("bundles"), FileTime.from(Instant.now()));
-        UnpackedNode fourth = third.another();
-        assertEquals(new Used(false, false), usedByReady(fourth));
+        Files.setLastModifiedTime(directory.resolve("bundles"), FileTime.from(Instant.now()));
+        UnpackedNode fourth = third.startAnother();
+        assertEquals(new UsedCaches(false, false), usedByReady(fourth));
     }
 
     /**
@@ -72,21 +74,21 @@ class ClassArchiveIT {
     }
 
     /** The caches that a node used at startup. */
-    private record Used(boolean classArchive, boolean bundleCache) {}
+    private record UsedCaches(boolean classArchive, boolean bundleCache) {}
 
     /** Returns the caches that a ready node uses. Also checks that it stops cleanly and prints only log lines. */
-    private Used usedByReady(UnpackedNode node) throws Exception {
+    private UsedCaches usedByReady(UnpackedNode node) throws Exception {
         try {
             node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
             boolean isMapped = Files.readString(
                             Path.of("/proc/" + node.process().pid() + "/maps"))
-                    .contains(folder.resolve("classes.jsa").toString());
+                    .contains(directory.resolve("classes.jsa").toString());
             assertTrue(node.shell("lb").contains("Active"), "bundles are there");
             boolean isCopied = isCopied(node);
             node.process().destroy();
             assertEquals(0, node.awaitEnd(), node::console);
             assertFalse(node.console().contains("[warning]"), node::console);
-            return new Used(isMapped, isCopied);
+            return new UsedCaches(isMapped, isCopied);
         } finally {
             node.close();
         }
@@ -96,14 +98,14 @@ class ClassArchiveIT {
      * The framework records each bundle's installation time. In a copied cache, that is the time of its preparation.
      */
     private boolean isCopied(UnpackedNode node) throws IOException {
-        Path prepared = folder.resolve("bundle-cache/bundle1/bundle.info");
+        Path prepared = directory.resolve("bundle-cache/bundle1/bundle.info");
         return Files.exists(prepared)
                 && Files.readString(prepared)
                         .equals(Files.readString(node.state().resolve("cache/bundle1/bundle.info")));
     }
 
     private Path jar(String prefix) throws IOException {
-        try (Stream<Path> jars = Files.list(folder.resolve("bundles"))) {
+        try (Stream<Path> jars = Files.list(directory.resolve("bundles"))) {
             return jars.filter(jar -> jar.getFileName().toString().startsWith(prefix))
                     .findFirst()
                     .orElseThrow();
@@ -111,7 +113,7 @@ class ClassArchiveIT {
     }
 
     private List<Path> content() throws IOException {
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(directory)) {
             return all.filter(path -> !path.getFileName().toString().startsWith("console"))
                     .sorted()
                     .toList();

@@ -119,28 +119,30 @@ class DemoIT {
     @Essential
     @Test
     void ctrlCRestoresTerminal() throws Exception {
-        String said = interrupt("", "qual on"); // The text contains colour codes.
+        String output = interrupt("", "qual on"); // The text contains colour codes.
         assertTrue(
-                said.lastIndexOf("\u001b[?1049l") > said.lastIndexOf("\u001b[?1049h"), "the screen is back: " + said);
-        assertTrue(said.lastIndexOf("\u001b[?25h") > said.lastIndexOf("\u001b[?25l"), "the cursor is back: " + said);
+                output.lastIndexOf("\u001b[?1049l") > output.lastIndexOf("\u001b[?1049h"),
+                "the screen is back: " + output);
+        assertTrue(
+                output.lastIndexOf("\u001b[?25h") > output.lastIndexOf("\u001b[?25l"), "the cursor is back: " + output);
     }
 
     /** Before full-screen mode, Ctrl-C is a signal, which the nodes ignore. */
     @Test
     void ctrlCDuringStartupExitsCleanly() throws Exception {
-        String said = interrupt("trap : INT; ", "starting three nodes");
-        assertFalse(said.contains("carousel-demo: "), said);
+        String output = interrupt("trap : INT; ", "starting three nodes");
+        assertFalse(output.contains("carousel-demo: "), output);
     }
 
     /** Presses Ctrl-C once the demo has printed a string, and returns the whole terminal output. */
     private String interrupt(String before, String awaited) throws Exception {
         Path script = Path.of("/usr/bin/script");
         assumeTrue(Files.isExecutable(script), "script(1) is not installed, which gives a program a terminal");
-        Path place = Files.createDirectory(temporary.resolve("with a blank"));
-        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), place);
+        Path location = Files.createDirectory(temporary.resolve("with a blank"));
+        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), location);
         Path output = temporary.resolve("terminal");
         String settings = "stty -a | md5sum";
-        String line = before + settings + "; '" + place + "/bin/carousel-demo'; echo \"status $?\"; " + settings;
+        String line = before + settings + "; '" + location + "/bin/carousel-demo'; echo \"status $?\"; " + settings;
         // a build in the background ignores SIGINT, and so would all that it starts
         ProcessBuilder builder = new ProcessBuilder(
                 "env", "--default-signal=INT", script.toString(), "-q", "-f", "-c", line, "/dev/null");

@@ -31,13 +31,13 @@ class DistributionIT {
             "[A-Z][a-z]{2} \\d\\d \\d\\d:\\d\\d:\\d\\d\\.\\d{3} (crit   |error  |warning|notice |info   |debug  ) \\[.{6,}] .*");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private UnpackedNode node;
 
     @BeforeEach
     void start() throws Exception {
-        node = UnpackedNode.start(Path.of(System.getProperty("minimal.archive")), folder);
+        node = UnpackedNode.start(Path.of(System.getProperty("minimal.archive")), directory);
         node.await("the shell listens", () -> Files.exists(node.state().resolve("shell.address")));
     }
 
@@ -71,14 +71,14 @@ class DistributionIT {
     @Test
     void deploysUpdatesAndRemovesBundleWithItsFile() throws Exception {
         Path jar = node.home().resolve("deploy/probe.jar");
-        Path told = folder.resolve("told");
-        ProbeBundle.drop(jar, "1.0.0", told);
-        node.await("it is started", () -> Files.readString(told).equals("1.0.0"));
-        ProbeBundle.drop(jar, "1.0.1", told);
-        node.await("it is replaced", () -> Files.readString(told).equals("1.0.1"));
+        Path markerFile = directory.resolve("told");
+        ProbeBundle.drop(jar, "1.0.0", markerFile);
+        node.await("it is started", () -> Files.readString(markerFile).equals("1.0.0"));
+        ProbeBundle.drop(jar, "1.0.1", markerFile);
+        node.await("it is replaced", () -> Files.readString(markerFile).equals("1.0.1"));
         Files.delete(jar);
         node.await("it is uninstalled", () -> !node.shell("lb -s").contains(ProbeBundle.NAME));
-        assertFalse(Files.exists(told), "stopped before it was uninstalled");
+        assertFalse(Files.exists(markerFile), "stopped before it was uninstalled");
     }
 
     @Test
@@ -87,11 +87,11 @@ class DistributionIT {
         String before = node.shell("lb");
         Files.writeString(node.home().resolve("deploy/broken.jar"), "this is not a jar");
         node.await("it is reported", () -> node.console().contains("broken.jar"));
-        Path told = folder.resolve("told");
-        ProbeBundle.drop(node.home().resolve("deploy/probe.jar"), "1.0.0", told);
-        node.await("hot deployment goes on", () -> Files.exists(told));
+        Path markerFile = directory.resolve("told");
+        ProbeBundle.drop(node.home().resolve("deploy/probe.jar"), "1.0.0", markerFile);
+        node.await("hot deployment goes on", () -> Files.exists(markerFile));
         Files.delete(node.home().resolve("deploy/probe.jar"));
-        node.await("more polls go by", () -> !Files.exists(told));
+        node.await("more polls go by", () -> !Files.exists(markerFile));
         assertEquals(
                 1,
                 node.console()
@@ -104,7 +104,7 @@ class DistributionIT {
 
     @Test
     void rejectsSecondNodeWithSameStateDirectory() throws Exception {
-        UnpackedNode second = node.another();
+        UnpackedNode second = node.startAnother();
         assertEquals(18, second.awaitEnd(), second::console);
         assertTrue(second.console().contains("process " + node.process().pid()), second::console);
         assertTrue(
@@ -173,7 +173,7 @@ class DistributionIT {
         Path good = node.state().resolve("corosync.conf");
         node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
         assertEquals(List.of("0", "Corosync Cluster Engine exiting normally"), check(good));
-        Path bad = Files.writeString(folder.resolve("bad.conf"), "totem {\nversion: 2\ntoken: x\nhold: y\n");
+        Path bad = Files.writeString(directory.resolve("bad.conf"), "totem {\nversion: 2\ntoken: x\nhold: y\n");
         assertEquals(
                 List.of(
                         "8",
@@ -191,12 +191,12 @@ class DistributionIT {
     @Test
     void acceptsCorosyncOptions() throws Exception {
         Path good = Files.writeString(
-                folder.resolve("good.conf"),
+                directory.resolve("good.conf"),
                 Files.readString(node.home().resolve("defaults/corosync.conf")).replace("${carousel.node}", "here"));
         ProgramRun check = program("-f", "-t", "-c", good.toString(), "--node", "here");
         assertEquals("Corosync Cluster Engine exiting normally\n", check.errors());
         assertEquals(0, check.status());
-        Path bad = Files.writeString(folder.resolve("bad.conf"), "totem {\n");
+        Path bad = Files.writeString(directory.resolve("bad.conf"), "totem {\n");
         ProgramRun refused = program("-c", bad.toString(), "-t");
         assertEquals(8, refused.status(), refused::errors);
         assertTrue(
@@ -210,23 +210,23 @@ class DistributionIT {
         assertEquals("carousel-node: unknown option \"-Z\" (see \"carousel-node --help\")\n", wrong.errors());
     }
 
-    private ProgramRun program(String... words) throws Exception {
+    private ProgramRun program(String... arguments) throws Exception {
         List<String> command =
                 new ArrayList<>(List.of(node.home().resolve("bin/carousel-node").toString()));
-        command.addAll(List.of(words));
-        return ProgramRun.of(folder, command);
+        command.addAll(List.of(arguments));
+        return ProgramRun.of(directory, command);
     }
 
     /** Returns the exit status and output of the check. */
     private List<String> check(Path file) throws Exception {
-        Path said = folder.resolve("said");
+        Path output = directory.resolve("said");
         Process check = new ProcessBuilder(
                         node.home().resolve("bin/carousel-check").toString(), file.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(said.toFile())
+                .redirectOutput(output.toFile())
                 .start();
         assertTrue(check.waitFor(30, TimeUnit.SECONDS), "the check does not end");
-        List<String> lines = new ArrayList<>(Files.readAllLines(said));
+        List<String> lines = new ArrayList<>(Files.readAllLines(output));
         lines.add(0, Integer.toString(check.exitValue()));
         return lines;
     }
@@ -245,14 +245,14 @@ class DistributionIT {
         node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
         String program = node.home().resolve("bin/carousel").toString();
         String state = "--state=" + node.state();
-        ProgramRun status = ProgramRun.of(folder, List.of(program, "status", state));
+        ProgramRun status = ProgramRun.of(directory, List.of(program, "status", state));
         assertEquals(0, status.status(), status::toString);
         assertTrue(status.output().contains("OPERATIONAL"), status::toString);
-        ProgramRun votes = ProgramRun.of(folder, List.of(program, "quorumtool", state, "-s"));
+        ProgramRun votes = ProgramRun.of(directory, List.of(program, "quorumtool", state, "-s"));
         assertTrue(votes.output().contains("Quorate:          Yes"), votes::toString);
-        ProgramRun absent = ProgramRun.of(folder, List.of(program, "ring", "--state", folder.toString()));
+        ProgramRun absent = ProgramRun.of(directory, List.of(program, "ring", "--state", directory.toString()));
         assertEquals(3, absent.status(), absent::toString);
-        ProgramRun unknown = ProgramRun.of(folder, List.of(program, "rink"));
+        ProgramRun unknown = ProgramRun.of(directory, List.of(program, "rink"));
         assertEquals(2, unknown.status(), unknown::toString);
         assertTrue(unknown.errors().contains("unknown command \"rink\""), unknown::toString);
     }

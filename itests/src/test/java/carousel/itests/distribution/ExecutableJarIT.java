@@ -22,11 +22,11 @@ class ExecutableJarIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void runsNodeFromExecutableJar() throws Exception {
-        Path configuration = folder.resolve("corosync.conf");
+        Path configuration = directory.resolve("corosync.conf");
         Files.writeString(configuration, """
                 totem {
                     version: 2
@@ -52,8 +52,8 @@ class ExecutableJarIT {
                     to_syslog: no
                 }
                 """);
-        Path state = folder.resolve("state");
-        Path console = folder.resolve("console.log");
+        Path state = directory.resolve("state");
+        Path console = directory.resolve("console.log");
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "-jar",
@@ -65,7 +65,7 @@ class ExecutableJarIT {
                 "--state",
                 state.toString(),
                 "--parent-pipe");
-        builder.environment().put("XDG_CACHE_HOME", folder.resolve("cache").toString());
+        builder.environment().put("XDG_CACHE_HOME", directory.resolve("cache").toString());
         Process node = builder.redirectErrorStream(true)
                 .redirectOutput(console.toFile())
                 .start();
@@ -75,7 +75,7 @@ class ExecutableJarIT {
             try (ShellConnection shell = new ShellConnection(state)) {
                 assertTrue(shell.execute("carousel:ring").output().contains("7"), "the ring has its node");
             }
-            try (Stream<Path> unpacked = Files.list(folder.resolve("cache/carousel"))) {
+            try (Stream<Path> unpacked = Files.list(directory.resolve("cache/carousel"))) {
                 assertEquals(1, unpacked.count());
             }
             node.destroy();

@@ -33,13 +33,13 @@ class NewDistributionIT {
         Path root = CAROUSEL.getParent();
         Files.copy(CAROUSEL, clone.resolve("carousel"), StandardCopyOption.COPY_ATTRIBUTES);
         Files.copy(root.resolve("pom.xml"), clone.resolve("pom.xml"));
-        for (Path folder : DIRECTORIES) {
-            Files.createDirectories(clone.resolve(folder));
-            try (Stream<Path> files = Files.list(root.resolve(folder))) {
+        for (Path directory : DIRECTORIES) {
+            Files.createDirectories(clone.resolve(directory));
+            try (Stream<Path> files = Files.list(root.resolve(directory))) {
                 for (Path file : files.toList()) {
                     Files.copy(
                             file,
-                            clone.resolve(folder).resolve(file.getFileName().toString()));
+                            clone.resolve(directory).resolve(file.getFileName().toString()));
                 }
             }
         }
@@ -56,12 +56,12 @@ class NewDistributionIT {
         ProgramRun run = newDistribution("lean");
         assertEquals(0, run.status(), run.errors());
         assertTrue(run.output().contains("./carousel dist lean"), run.output());
-        Path folder = clone.resolve("launcher/distributions/lean");
-        String description = Files.readString(folder.resolve("node.bndrun"));
+        Path directory = clone.resolve("launcher/distributions/lean");
+        String description = Files.readString(directory.resolve("node.bndrun"));
         assertTrue(description.contains("\n-runrequires."), description);
         assertTrue(description.contains("\n#"), "with comments");
         assertFalse(description.contains("NAME"), description);
-        assertTrue(Files.readString(folder.resolve("pom.xml")).contains("carousel.distribution.lean"));
+        assertTrue(Files.readString(directory.resolve("pom.xml")).contains("carousel.distribution.lean"));
         List<String> modules = Files.readAllLines(clone.resolve("pom.xml")).stream()
                 .filter(line -> line.contains("<module>launcher/distributions/lean</module>"))
                 .toList();

@@ -80,7 +80,7 @@ class PackageIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private BootedHosts hosts;
 
@@ -113,7 +113,7 @@ class PackageIT {
     void clusterSurvivesInstallUpgradeKillAndRemoval() throws Exception {
         Optional<String> missing = missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        hosts = new BootedHosts(folder);
+        hosts = new BootedHosts(directory);
         Optional<String> reason = hosts.boot();
         assumeTrue(reason.isEmpty(), () -> "skipped: " + reason.orElse(""));
         for (String host : List.of(ALPHA, BETA)) {
@@ -122,14 +122,14 @@ class PackageIT {
         hosts.write(BETA, "etc/default/corosync-qnetd", "COROSYNC_QNETD_OPTIONS=\"-s off\"\n");
         hosts.done(BETA, "systemctl", "start", "corosync-qnetd", "corosync-qdevice", "pacemaker");
         Path older = pack(renamed(OLDER), OLDER);
-        Path today = pack(STANDARD, versionOf(STANDARD));
+        Path current = pack(STANDARD, versionOf(STANDARD));
 
         install(older);
         hosts.done(ALPHA, "systemctl", "start", "pacemaker", "corosync-qdevice", "corosync-notifyd");
         assertRuns(OLDER);
         awaitStatus("Online: [ alpha beta ]");
         // pcs rejects a change that races with the cluster's own changes while nodes join.
-        Await.untilHolds(
+        Await.untilAsserted(
                 "pcs changes a setting",
                 TIMEOUT,
                 () -> hosts.done(ALPHA, "pcs", "property", "set", "stonith-enabled=false"));
@@ -143,17 +143,17 @@ class PackageIT {
                 ALPHA,
                 "etc/carousel/jvm.options",
                 hosts.done(ALPHA, "cat", "/etc/carousel/jvm.options") + "-Dmine=kept\n");
-        Path told = hosts.file(ALPHA, "var/lib/carousel/told");
+        Path markerFile = hosts.file(ALPHA, "var/lib/carousel/told");
         ProbeBundle.drop(
                 hosts.file(ALPHA, "var/lib/carousel/deploy/probe.jar"), "1.0.0", Path.of("/var/lib/carousel/told"));
-        Await.until("the deployed bundle runs", TIMEOUT, () -> Files.exists(told));
+        Await.until("the deployed bundle runs", TIMEOUT, () -> Files.exists(markerFile));
 
-        install(today);
+        install(current);
         assertRuns(versionOf(STANDARD));
         awaitResourceOnAlpha();
         assertLeftCleanlyAndResourceMoved();
         assertTrue(commandLine().contains("-Dmine=kept"), "settings stay");
-        Await.until("the deployed bundle runs again", TIMEOUT, () -> Files.exists(told));
+        Await.until("the deployed bundle runs again", TIMEOUT, () -> Files.exists(markerFile));
 
         List<String> before = processes();
         hosts.done(ALPHA, "pcs", "cluster", "kill");
@@ -230,10 +230,10 @@ class PackageIT {
     }
 
     private Path pack(Path distribution, String version) throws Exception {
-        Path target = folder.resolve("carousel-" + version + ".deb");
+        Path target = directory.resolve("carousel-" + version + ".deb");
         Path tools = Path.of(System.getProperty("distributor.dir"));
         ProgramRun made = ProgramRun.of(
-                folder,
+                directory,
                 List.of(
                         Path.of(System.getProperty("java.home"), "bin/java").toString(),
                         "-cp",
@@ -261,7 +261,7 @@ class PackageIT {
 
     /** The distribution with its own jars named after a version. */
     private Path renamed(String version) throws IOException {
-        Path distribution = folder.resolve("distribution-" + version);
+        Path distribution = directory.resolve("distribution-" + version);
         for (String part : List.of("bin", "bundles", "lib", "defaults", "samples", "etc", "deploy", "doc", "systemd")) {
             copy(STANDARD.resolve(part), distribution.resolve(part), version);
         }
@@ -330,7 +330,7 @@ class PackageIT {
     }
 
     private void awaitStatus(String... parts) throws InterruptedException {
-        Await.untilHolds("the cluster has " + List.of(parts), TIMEOUT, () -> {
+        Await.untilAsserted("the cluster has " + List.of(parts), TIMEOUT, () -> {
             String status = hosts.done(BETA, "crm_mon", "-1");
             assertTrue(Stream.of(parts).allMatch(status::contains), status);
         });
@@ -340,7 +340,7 @@ class PackageIT {
         String status = hosts.done(ALPHA, "pcs", "status");
         assertTrue(status.contains("partition with quorum") && status.contains("corosync: active/"), status);
         assertTrue(hosts.done(ALPHA, "crm", "status").contains("Online: [ alpha beta ]"));
-        Await.untilHolds("the quorum device votes", TIMEOUT, () -> {
+        Await.untilAsserted("the quorum device votes", TIMEOUT, () -> {
             String quorum = hosts.done(ALPHA, "corosync-quorumtool", "-s");
             assertTrue(quorum.matches("(?s).*Total votes: +3\\n.*Flags: +Quorate Qdevice.*"), quorum);
         });

@@ -20,10 +20,10 @@ class VersionIT {
             Path.of(System.getProperty("carousel.program")).getParent();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private String shell(String script) throws Exception {
-        ProgramRun run = ProgramRun.of(folder, List.of("sh", "-ec", "cd '" + folder + "'; " + script));
+        ProgramRun run = ProgramRun.of(directory, List.of("sh", "-ec", "cd '" + directory + "'; " + script));
         assertEquals(0, run.status(), run::toString);
         return run.output().strip();
     }
@@ -35,17 +35,17 @@ class VersionIT {
 
     @Test
     void laterCommitsSortAfterEarlierOnes() throws Exception {
-        Files.createDirectory(folder.resolve("cnf"));
+        Files.createDirectory(directory.resolve("cnf"));
         for (String file : List.of("pom.xml", ".gitattributes", "cnf/build-version")) {
-            Files.copy(ROOT.resolve(file), folder.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
+            Files.copy(ROOT.resolve(file), directory.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
-        Files.writeString(folder.resolve("cnf/archived-commit"), "$Format:%ct %H$\n");
+        Files.writeString(directory.resolve("cnf/archived-commit"), "$Format:%ct %H$\n");
         List<String> versions = new ArrayList<>(List.of("0.1.0~SNAPSHOT+full", shell("cnf/build-version")));
         shell("git init -q");
         versions.add(commitAt("2030-01-01T10:00:00Z"));
         versions.add(commitAt("2030-01-01T10:00:00Z")); // the same second, as after a rebase
         versions.add(commitAt("2029-06-01T10:00:00Z")); // a clock that is behind
-        Path changed = Files.writeString(folder.resolve("changed"), "text");
+        Path changed = Files.writeString(directory.resolve("changed"), "text");
         for (String time : List.of("2030-01-02T10:00:00Z", "2030-01-02T10:00:01Z")) {
             Files.setLastModifiedTime(changed, FileTime.from(Instant.parse(time)));
             versions.add(shell("cnf/build-version"));

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NamespaceRing;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.EmbeddedPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
@@ -96,9 +96,9 @@ class EmbeddedIT {
             List<String> greetings =
                     plain.inputReader(StandardCharsets.UTF_8).lines().toList();
             assertEquals(2, greetings.size());
-            Await.untilHolds(
+            Await.untilAsserted(
                     "Spring's log has the same greetings",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> assertEquals(greetings, found("hello from .*", log)));
             boot.destroy();
             assertTrue(boot.waitFor(90, TimeUnit.SECONDS));
@@ -130,7 +130,7 @@ class EmbeddedIT {
     void joinsRingOfCorosyncDaemons() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        RealCluster cluster = new RealCluster(
+        CorosyncCluster cluster = new CorosyncCluster(
                 "emb" + ProcessHandle.current().pid() % 10_000,
                 "--nodes",
                 "3",
@@ -143,19 +143,19 @@ class EmbeddedIT {
                 "--crypto-model",
                 "nss");
         try {
-            Path program = RealCluster.buildPeer(directory);
+            Path program = CorosyncCluster.buildPeer(directory);
             GroupPeer own = new CpgPeer(cluster, 3, embeddedPeer(), "mixed", directory.resolve("own.log"));
             cluster.awaitMembers("1,2,3");
             GroupPeer real = new CpgPeer(cluster, 1, program, "mixed", directory.resolve("real.log"));
-            own.awaitMembers(2, NamespaceRing.PATIENCE);
+            own.awaitMembers(2, NamespaceRing.TIMEOUT);
             own.send(MESSAGES, 1, "1500,=70000");
             real.send(MESSAGES, 2, "1500,=70000");
-            own.awaitCount(2 * MESSAGES, NamespaceRing.PATIENCE);
-            real.awaitCount(2 * MESSAGES, NamespaceRing.PATIENCE);
+            own.awaitCount(2 * MESSAGES, NamespaceRing.TIMEOUT);
+            real.awaitCount(2 * MESSAGES, NamespaceRing.TIMEOUT);
             own.messages().assertSameAs(real.messages());
             own.close(); // Sends a signal, so the node leaves cleanly.
             cluster.awaitMembers("1,2");
-            Await.until("the C client sees it leave", NamespaceRing.PATIENCE, () -> {
+            Await.until("the C client sees it leave", NamespaceRing.TIMEOUT, () -> {
                 String last = Files.readAllLines(real.log()).stream()
                         .filter(line -> line.startsWith("C 1 "))
                         .reduce("", (before, line) -> line);

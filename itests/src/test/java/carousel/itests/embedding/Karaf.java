@@ -89,7 +89,7 @@ final class Karaf {
 
     /** Repeats a command until its output contains the text. */
     void await(String line, String text) throws InterruptedException {
-        Await.untilHolds(line + " prints " + text, TIMEOUT, () -> {
+        Await.untilAsserted(line + " prints " + text, TIMEOUT, () -> {
             String output = shell(line);
             assertTrue(output.contains(text), output);
         });

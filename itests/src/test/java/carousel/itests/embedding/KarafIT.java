@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
 import java.nio.file.Files;
@@ -32,14 +32,14 @@ class KarafIT {
     @TempDir
     static Path directory;
 
-    private static RealCluster cluster;
+    private static CorosyncCluster cluster;
     private static Karaf karaf;
 
     @BeforeAll
     static void start() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        cluster = new RealCluster(
+        cluster = new CorosyncCluster(
                 "kar" + ProcessHandle.current().pid() % 10_000,
                 "--nodes",
                 "3",
@@ -93,7 +93,7 @@ class KarafIT {
         karaf.shell("bundle:start carousel.engine");
         awaitMembers(3);
         GroupPeer real =
-                new CpgPeer(cluster, 1, RealCluster.buildPeer(directory), "chat", directory.resolve("real.log"));
+                new CpgPeer(cluster, 1, CorosyncCluster.buildPeer(directory), "chat", directory.resolve("real.log"));
         try {
             karaf.shell("carousel:cpg join chat");
             real.awaitMembers(2, Karaf.TIMEOUT);
@@ -168,7 +168,7 @@ class KarafIT {
     }
 
     private static void awaitToolsAndMetrics() throws InterruptedException {
-        Await.untilHolds("Corosync's tool and Prometheus see the cluster", Karaf.TIMEOUT, () -> {
+        Await.untilAsserted("Corosync's tool and Prometheus see the cluster", Karaf.TIMEOUT, () -> {
             assertContains("Total votes:      3", karaf.program("corosync-quorumtool", "-s"));
             String request =
                     "exec 3<> /dev/tcp/127.0.0.1/9664; printf 'GET /metrics HTTP/1.0\\r\\nHost: localhost:9664\\r\\n\\r\\n' >&3; cat <&3";

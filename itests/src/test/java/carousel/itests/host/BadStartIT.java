@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class BadStartIT {
     private static final String[] WITHOUT_OVERRIDE = {"setpriv", "--bounding-set", "-dac_override,-dac_read_search"};
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path file;
     private Path state;
@@ -47,11 +47,11 @@ class BadStartIT {
     /** The other node's address is local too, so a node that started would send packets to it. */
     @BeforeEach
     void prepare() throws IOException, InterruptedException {
-        Optional<String> missing = RealCluster.missingForNamespaces();
+        Optional<String> missing = CorosyncCluster.missingForNamespaces();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        state = Files.createDirectory(folder.resolve("state"));
-        stateDirectory = Files.createDirectory(folder.resolve("kept"));
-        file = Files.writeString(folder.resolve("corosync.conf"), """
+        state = Files.createDirectory(directory.resolve("state"));
+        stateDirectory = Files.createDirectory(directory.resolve("kept"));
+        file = Files.writeString(directory.resolve("corosync.conf"), """
                 totem {
                 	version: 2
                 	cluster_name: bad
@@ -110,9 +110,9 @@ class BadStartIT {
 
     @ParameterizedTest
     @MethodSource("errors")
-    void exitsOnInvalidFile(String good, String bad, int status, String sentence) throws Exception {
+    void exitsOnInvalidFile(String good, String bad, int status, String errorMessage) throws Exception {
         Files.writeString(file, Files.readString(file).replace(good, bad));
-        assertExitsWithoutSideEffects(status, sentence.replace("FILE", file.toString()));
+        assertExitsWithoutSideEffects(status, errorMessage.replace("FILE", file.toString()));
     }
 
     @Test
@@ -133,9 +133,9 @@ class BadStartIT {
     /** Unlike Corosync, the node creates a missing state directory if it can. */
     @Test
     void exitsWith16IfStateDirectoryCannotBeCreated() throws Exception {
-        Path beneath = Files.writeString(folder.resolve("file"), "").resolve("kept");
-        Files.writeString(file, Files.readString(file).replace(stateDirectory.toString(), beneath.toString()));
-        assertExitsWithoutSideEffects(16, "Cannot make state directory " + beneath + ": Not a directory");
+        Path belowFile = Files.writeString(directory.resolve("file"), "").resolve("kept");
+        Files.writeString(file, Files.readString(file).replace(stateDirectory.toString(), belowFile.toString()));
+        assertExitsWithoutSideEffects(16, "Cannot make state directory " + belowFile + ": Not a directory");
     }
 
     /** The directory has mode 500, and root lacks the capability to override that. */
@@ -179,13 +179,13 @@ class BadStartIT {
 
     @ParameterizedTest
     @MethodSource("places")
-    void exitsInUnusableEnvironment(String preparation, int status, String sentence) throws Exception {
-        assertExitsAt(preparation, status, sentence);
+    void exitsInUnusableEnvironment(String preparation, int status, String errorMessage) throws Exception {
+        assertExitsAt(preparation, status, errorMessage);
     }
 
     @Test
     void exitsIfCorosyncIsRunning() throws Exception {
-        Optional<String> missing = RealCluster.missing();
+        Optional<String> missing = CorosyncCluster.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         assertExitsAt(
                 "mount -t tmpfs tmpfs /run; hostname one; corosync -f -c \"$FILE\" > \"$FOLDER/log\" 2>&1 &"
@@ -203,13 +203,13 @@ class BadStartIT {
         assertTrue(run.errors().endsWith("/lib/none.jar is missing: unpack the distribution again.\n"), run::toString);
     }
 
-    private void assertExitsAt(String preparation, int status, String sentence) throws Exception {
+    private void assertExitsAt(String preparation, int status, String errorMessage) throws Exception {
         ProgramRun run = startAt(preparation);
         assertEquals(status, run.status(), run::toString);
-        String expected = sentence.replace("STATE", state.toString()).replace("BUNDLES", BUNDLES.toString());
-        assertTrue(said(run).contains(expected), run::toString);
-        assertTrue(said(run).contains("Corosync Cluster Engine exiting with status " + status), run::toString);
-        assertFalse(said(run).contains("A new membership"), run::toString);
+        String expected = errorMessage.replace("STATE", state.toString()).replace("BUNDLES", BUNDLES.toString());
+        assertTrue(output(run).contains(expected), run::toString);
+        assertTrue(output(run).contains("Corosync Cluster Engine exiting with status " + status), run::toString);
+        assertFalse(output(run).contains("A new membership"), run::toString);
     }
 
     private ProgramRun startAt(String preparation) throws IOException, InterruptedException {
@@ -233,20 +233,20 @@ class BadStartIT {
                 0, new ProcessBuilder("chmod", mode, path.toString()).start().waitFor());
     }
 
-    private void assertExitsWithoutSideEffects(int status, String sentence, String... prefix) throws Exception {
+    private void assertExitsWithoutSideEffects(int status, String errorMessage, String... prefix) throws Exception {
         ProgramRun run = start(prefix);
         assertEquals(status, run.status(), run::toString);
-        assertTrue(said(run).contains(sentence), run::toString);
-        assertTrue(said(run).contains("Corosync Cluster Engine exiting with status " + status), run::toString);
+        assertTrue(output(run).contains(errorMessage), run::toString);
+        assertTrue(output(run).contains("Corosync Cluster Engine exiting with status " + status), run::toString);
         assertEquals(List.of(), list(stateDirectory), "the state directory");
         assertFalse(Files.exists(state.resolve("ready")), "it was never ready");
         for (String step : List.of("Configuring link", "Service engine loaded", "server name", "A new membership")) {
-            assertFalse(said(run).contains(step), run::toString);
+            assertFalse(output(run).contains(step), run::toString);
         }
         assertNothingSent(run);
     }
 
-    private static String said(ProgramRun run) {
+    private static String output(ProgramRun run) {
         return run.output() + run.errors();
     }
 
@@ -272,6 +272,6 @@ class BadStartIT {
         command.addAll(List.of(prefix));
         command.addAll(
                 List.of(PROGRAM.toString(), "--node", "one", "--state", state.toString(), "-c", file.toString()));
-        return ProgramRun.of(folder, command);
+        return ProgramRun.of(directory, command);
     }
 }

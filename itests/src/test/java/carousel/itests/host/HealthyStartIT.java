@@ -26,7 +26,7 @@ class HealthyStartIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** A log line of priority warning or higher, or a warning that the JVM or SLF4J prints. */
-    private static final Pattern COMPLAINT =
+    private static final Pattern WARNING_LINE =
             Pattern.compile(" (warning|error|crit|alert|emerg) +\\[|^WARNING|^SLF4J|\\[warning\\s*]");
 
     /** A daemon logs the same where the host denies real-time scheduling or locked memory, as containers do. */
@@ -60,7 +60,7 @@ class HealthyStartIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
@@ -77,20 +77,21 @@ class HealthyStartIT {
 
     private NodeProcess start(String distribution, List<String> prefix, String... arguments)
             throws IOException, InterruptedException {
-        NodeProcess node = new NodeProcess(distribution(distribution), folder.resolve(distribution), prefix, arguments);
+        NodeProcess node =
+                new NodeProcess(distribution(distribution), directory.resolve(distribution), prefix, arguments);
         nodes.add(node);
         return node;
     }
 
     private String encrypted(int nodeId, String address) throws IOException {
-        Path key = Files.writeString(folder.resolve("authkey"), "k".repeat(256));
+        Path key = Files.writeString(directory.resolve("authkey"), "k".repeat(256));
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
         return ENCRYPTED.formatted(key, nodeId, address);
     }
 
     private NodeProcess startEncrypted(String distribution, List<String> prefix, int nodeId, String address)
             throws IOException, InterruptedException {
-        Path file = Files.writeString(folder.resolve(distribution + ".conf"), encrypted(nodeId, address));
+        Path file = Files.writeString(directory.resolve(distribution + ".conf"), encrypted(nodeId, address));
         return start(distribution, prefix, "-c", file.toString(), "--node", "node1");
     }
 
@@ -99,12 +100,12 @@ class HealthyStartIT {
                 "the node is ready and all its bundles have started",
                 TIMEOUT,
                 () -> Files.exists(node.state().resolve("ready")) && node.log().contains("framework up with"));
-        List<String> complaints = node.log()
+        List<String> problems = node.log()
                 .lines()
-                .filter(line -> COMPLAINT.matcher(line).find())
+                .filter(line -> WARNING_LINE.matcher(line).find())
                 .filter(line -> !DENIED_BY_HOST.matcher(line).find())
                 .toList();
-        assertEquals(List.of(), complaints);
+        assertEquals(List.of(), problems);
     }
 
     @ParameterizedTest
@@ -126,7 +127,7 @@ class HealthyStartIT {
         String parent = encrypted(1, "10.77.0.1") + "satellites {\nedge {\nnodeid: 1001\naddress: 10.77.0.2\n}\n}\n";
         NamespaceRing ring = NamespaceRing.started(
                 distribution("full"),
-                folder,
+                directory,
                 0,
                 1,
                 (made, id) -> Files.writeString(made.configuration(id), parent),

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,18 +65,18 @@ class HostFailuresIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void requireTools() throws IOException, InterruptedException {
-        Optional<String> missing = RealCluster.missing();
+        Optional<String> missing = CorosyncCluster.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
     }
 
     private ProgramRun run(String script) throws IOException, InterruptedException {
-        Path file = Files.writeString(folder.resolve("script"), PROLOGUE + script);
+        Path file = Files.writeString(directory.resolve("script"), PROLOGUE + script);
         ProgramRun run = ProgramRun.of(
-                folder,
+                directory,
                 List.of(
                         "env",
                         "DISTRIBUTION=" + System.getProperty("standard.dir"),

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProbeBundle;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.ShellConnection;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,15 +34,15 @@ class LoopIT {
             List.of("unshare", "-n", "sh", "-c", "ip link set lo up; exec \"$@\"", "sh");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NodeProcess node;
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        Optional<String> missing = RealCluster.missingForNamespaces();
+        Optional<String> missing = CorosyncCluster.missingForNamespaces();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        Path file = folder.resolve("corosync.conf");
+        Path file = directory.resolve("corosync.conf");
         Files.writeString(file, """
                 totem {
                 	version: 2
@@ -62,10 +62,10 @@ class LoopIT {
                 logging {
                 	to_syslog: no
                 }
-                """.formatted(folder));
+                """.formatted(directory));
         node = new NodeProcess(
                 Path.of(System.getProperty("standard.dir")),
-                folder.resolve("home"),
+                directory.resolve("home"),
                 OWN_NETWORK,
                 "--node",
                 "one",
@@ -95,15 +95,15 @@ class LoopIT {
         killLoop();
         assertEquals(15, node.awaitExit(), node::log);
         assertTrue(node.log().contains("The event loop has died."), node::log);
-        assertTrue(node.log().contains("The flight data are in " + folder), node::log);
+        assertTrue(node.log().contains("The flight data are in " + directory), node::log);
         assertFalse(node.log().contains("exiting normally"), node::log);
     }
 
     @Test
     void exitsDespiteBundleThatDoesNotStop() throws Exception {
-        Path told = folder.resolve("told");
-        ProbeBundle.drop(node.deploy().resolve("probe.jar"), ProbeBundle.CLINGING, told);
-        Await.until("the bundle is active", Duration.ofSeconds(20), () -> Files.exists(told));
+        Path markerFile = directory.resolve("told");
+        ProbeBundle.drop(node.deploy().resolve("probe.jar"), ProbeBundle.HANGS_ON_STOP, markerFile);
+        Await.until("the bundle is active", Duration.ofSeconds(20), () -> Files.exists(markerFile));
         killLoop();
         assertEquals(15, node.awaitExit(), node::log);
         assertTrue(node.log().contains("bundles did not stop within"), node::log);

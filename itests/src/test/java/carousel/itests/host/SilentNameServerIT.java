@@ -33,7 +33,7 @@ class SilentNameServerIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
 
@@ -57,12 +57,12 @@ class SilentNameServerIT {
     void ringSurvivesAndReloadCompletes() throws Exception {
         Optional<String> missing = NamespaceRing.missing(0);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 0, 2, "--token", Long.toString(TOKEN.toMillis()));
-        Path resolver = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
+        ring = new NamespaceRing(directory, 0, 2, "--token", Long.toString(TOKEN.toMillis()));
+        Path resolver = Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
         ring.cluster().run("exec", "2", "mount", "--bind", resolver.toString(), "/etc/resolv.conf");
         List<String> server = new ArrayList<>(ring.cluster().inside(2));
         server.addAll(List.of("python3", "-c", SERVER));
-        try (BackgroundRun silent = new BackgroundRun(folder, server)) {
+        try (BackgroundRun silent = new BackgroundRun(directory, server)) {
             silent.awaitText("ready");
             String before = ringId();
             Path file = ring.configuration(2);

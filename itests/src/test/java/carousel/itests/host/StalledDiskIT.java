@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.configuration.ReloadRing;
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ class StalledDiskIT {
     private static final Pattern ON_DISK = Pattern.compile("(?:\"|\\d<)/(?!dev/|proc/|sys/)");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
     private Process strace;
@@ -43,12 +43,12 @@ class StalledDiskIT {
     @BeforeEach
     void startRing() throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(1)
-                .or(RealCluster::missingLibraries)
+                .or(CorosyncCluster::missingLibraries)
                 .or(() -> Files.exists(Path.of("/usr/bin/strace"))
                         ? Optional.empty()
                         : Optional.of("strace is missing (.ci/run installs it)"));
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 1, 1, "--token", "3000");
+        ring = new NamespaceRing(directory, 1, 1, "--token", "3000");
     }
 
     @AfterEach
@@ -92,15 +92,15 @@ class StalledDiskIT {
             }
         }
         assertTrue(loop != null, "the node has a thread carousel-loop");
-        Path trace = folder.resolve("trace");
+        Path trace = directory.resolve("trace");
         Path status = loop.resolve("status");
         String id = loop.getFileName().toString();
         strace = new ProcessBuilder("strace", "-y", "-s0", "-e", "trace=%file,%desc", "-o", trace.toString(), "-p", id)
-                .redirectError(folder.resolve("strace.log").toFile())
+                .redirectError(directory.resolve("strace.log").toFile())
                 .start();
         Await.until(
                 "strace is attached",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> !Files.readString(status).contains("TracerPid:\t0\n"));
         return trace;
     }
@@ -125,7 +125,7 @@ class StalledDiskIT {
         // The member on the node comes from a bundle that was deployed after the start.
         List<GroupPeer> peers = List.of(ring.join(DAEMON, "disk", "daemon"), ring.join(NODE, "disk", "node"));
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(peers.size(), NamespaceRing.PATIENCE);
+            peer.awaitMembers(peers.size(), NamespaceRing.TIMEOUT);
         }
         onNode("corosync-cpgtool");
     }
@@ -149,7 +149,7 @@ class StalledDiskIT {
         onNode("corosync-cfgtool", "-R");
         Await.until(
                 "the node uses the new settings",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> count("tx_crypt_packets") > 0
                         && count("rx_compressed_packets") + count("tx_compressed_packets") > 0);
     }
@@ -160,16 +160,16 @@ class StalledDiskIT {
         String text = Files.readString(file).replace("totem {", "totem {\nmax_messages: 11");
         Files.delete(file);
         assertEquals(
-                0, ProgramRun.of(folder, List.of("mkfifo", file.toString())).status());
+                0, ProgramRun.of(directory, List.of("mkfifo", file.toString())).status());
         ring.cluster().run("reload", Integer.toString(DAEMON));
         Await.until(
                 "the node answers in the middle of the reload",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> key("config.reload_in_progress") == 1);
         Path fifo = Files.createLink(file.resolveSibling("fifo"), file);
         Files.move(Files.writeString(file.resolveSibling("next"), text), file, StandardCopyOption.ATOMIC_MOVE);
         Files.writeString(fifo, text);
-        Await.until("the reload is applied", NamespaceRing.PATIENCE, () -> key("totem.max_messages") == 11);
+        Await.until("the reload is applied", NamespaceRing.TIMEOUT, () -> key("totem.max_messages") == 11);
     }
 
     private long count(String counter) throws IOException, InterruptedException {
@@ -185,9 +185,9 @@ class StalledDiskIT {
     }
 
     private String onNode(String... command) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(ring.cluster().inside(NODE));
-        words.addAll(List.of(command));
-        ProgramRun run = ProgramRun.of(folder, words);
+        List<String> arguments = new ArrayList<>(ring.cluster().inside(NODE));
+        arguments.addAll(List.of(command));
+        ProgramRun run = ProgramRun.of(directory, arguments);
         if (run.status() != 0) {
             throw new IOException(run.toString());
         }

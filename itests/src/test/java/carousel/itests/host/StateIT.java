@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
-import carousel.itests.fixture.RealCluster;
+import carousel.itests.fixture.CorosyncCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class StateIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path console;
     private Path state;
@@ -37,12 +37,12 @@ class StateIT {
 
     @BeforeEach
     void prepare() throws IOException, InterruptedException {
-        Optional<String> missing = RealCluster.missingForNamespaces();
+        Optional<String> missing = CorosyncCluster.missingForNamespaces();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        console = folder.resolve("console.log");
-        state = Files.createDirectory(folder.resolve("state"));
-        stateDirectory = Files.createDirectory(folder.resolve("kept"));
-        Files.writeString(folder.resolve("corosync.conf"), """
+        console = directory.resolve("console.log");
+        state = Files.createDirectory(directory.resolve("state"));
+        stateDirectory = Files.createDirectory(directory.resolve("kept"));
+        Files.writeString(directory.resolve("corosync.conf"), """
                 totem {
                 	version: 2
                 	cluster_name: state
@@ -79,7 +79,7 @@ class StateIT {
         command.addAll(List.of("sh", "env"));
         command.addAll(List.of(environment));
         command.addAll(List.of(PROGRAM.toString(), "--parent-pipe", "--node", "one", "--state", state.toString()));
-        command.addAll(List.of("-c", folder.resolve("corosync.conf").toString()));
+        command.addAll(List.of("-c", directory.resolve("corosync.conf").toString()));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         process = builder.redirectOutput(console.toFile()).start();
@@ -107,10 +107,10 @@ class StateIT {
         });
     }
 
-    private void assertExits(int status, String sentence) throws InterruptedException {
+    private void assertExits(int status, String errorMessage) throws InterruptedException {
         assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), this::console);
         assertEquals(status, process.exitValue(), this::console);
-        assertTrue(console().contains(sentence), this::console);
+        assertTrue(console().contains(errorMessage), this::console);
         assertTrue(console().contains("Corosync Cluster Engine exiting with status " + status), this::console);
     }
 
@@ -193,7 +193,7 @@ class StateIT {
     /** These are the messages that systemd's {@code Type=notify} relies on. */
     @Test
     void notifiesSystemdOfReadinessAndStop() throws Exception {
-        Path heard = folder.resolve("heard");
+        Path received = directory.resolve("heard");
         Process manager = new ProcessBuilder(
                         "python3", "-u", "-c", """
                 import socket, sys
@@ -202,26 +202,28 @@ class StateIT {
                 print("listening")
                 while True:
                     print(s.recv(4096).decode())
-                """, folder.resolve("notify").toString())
+                """, directory.resolve("notify").toString())
                 .redirectErrorStream(true)
-                .redirectOutput(heard.toFile())
+                .redirectOutput(received.toFile())
                 .start();
         try {
             Await.until(
-                    "somebody listens", TIMEOUT, () -> Files.readString(heard).startsWith("listening"));
-            start("true", "NOTIFY_SOCKET=" + folder.resolve("notify"));
+                    "somebody listens",
+                    TIMEOUT,
+                    () -> Files.readString(received).startsWith("listening"));
+            start("true", "NOTIFY_SOCKET=" + directory.resolve("notify"));
             Await.until(
                     "the node is ready",
                     TIMEOUT,
-                    () -> Files.readAllLines(heard).contains("READY=1"));
+                    () -> Files.readAllLines(received).contains("READY=1"));
             assertTrue(console().contains("ready to provide service"), this::console);
             process.destroy();
             assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), this::console);
             Await.until(
                     "the node says that it stops",
                     TIMEOUT,
-                    () -> Files.readAllLines(heard).contains("STOPPING=1"));
-            List<String> lines = Files.readAllLines(heard);
+                    () -> Files.readAllLines(received).contains("STOPPING=1"));
+            List<String> lines = Files.readAllLines(received);
             assertEquals("STOPPING=1", lines.get(lines.size() - 1), lines::toString);
         } finally {
             manager.destroyForcibly().waitFor();

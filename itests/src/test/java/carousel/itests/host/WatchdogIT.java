@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
-import carousel.itests.fixture.LoneNode;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.SingleNodeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,15 +27,15 @@ class WatchdogIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path device;
     private NodeProcess node;
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        device = Files.createFile(folder.resolve("watchdog"));
-        node = LoneNode.start(folder, """
+        device = Files.createFile(directory.resolve("watchdog"));
+        node = SingleNodeCluster.start(directory, """
                 resources {
                 	watchdog_device: %s
                 	watchdog_timeout: 2
@@ -71,7 +71,7 @@ class WatchdogIT {
         Await.until("the device is tickled", TIMEOUT, () -> Files.size(device) >= 3);
         node.shell("carousel:cmapctl -s resources.system.memory_used.max str 0"); // every machine uses more
         awaitMissedKeepalives(1);
-        int tickled = (int) Files.size(device);
+        int keepalives = (int) Files.size(device);
         awaitMissedKeepalives(3);
         for (String bundle : List.of("carousel.service.cmap", "carousel.service.mon")) {
             node.shell(
@@ -82,8 +82,8 @@ class WatchdogIT {
                 TIMEOUT,
                 () -> node.log().split("engine loaded: corosync watchdog service", -1).length > 2);
         assertEquals(0, node.stop(), () -> node.log());
-        byte[] written = new byte[tickled + 1];
-        written[tickled] = 'V';
+        byte[] written = new byte[keepalives + 1];
+        written[keepalives] = 'V';
         assertArrayEquals(written, Files.readAllBytes(device));
     }
 

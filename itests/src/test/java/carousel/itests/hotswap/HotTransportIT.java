@@ -68,7 +68,7 @@ class HotTransportIT {
 
     /** Waits until a node has exactly one connected link per transport to each of the other nodes. */
     private void awaitLinks(int node, String... transports) throws InterruptedException {
-        Await.until("links of node " + node + " by " + List.of(transports), NamespaceRing.PATIENCE, () -> {
+        Await.until("links of node " + node + " by " + List.of(transports), NamespaceRing.TIMEOUT, () -> {
             String text = ring.node(node).shell("carousel:links");
             List<List<String>> links = text.lines()
                     .map(line -> List.of(line.strip().split("\\s+")))
@@ -134,7 +134,7 @@ class HotTransportIT {
             Files.delete(ring.node(2).deploy().resolve(TCP.getFileName()));
             Await.until(
                     "the links of node 2 over tcp wait for a bundle",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> ring.node(2)
                                     .shell("carousel:links")
                                     .lines()

@@ -90,7 +90,7 @@ class NewProviderIT {
 
         String bundle = "example." + kind + "." + name;
         Deployment.drop(node, workspace.resolve("target/" + bundle + "-0.1.0-SNAPSHOT.jar"));
-        Await.until("the node has the bundle " + bundle, NamespaceRing.PATIENCE, () -> {
+        Await.until("the node has the bundle " + bundle, NamespaceRing.TIMEOUT, () -> {
             String text = node.shell("carousel:providers");
             if (text.lines().noneMatch(line -> line.matches(kind + " +" + offered + " .*" + bundle + " .*"))) {
                 throw new IllegalStateException(text);
@@ -98,7 +98,7 @@ class NewProviderIT {
             return true;
         });
         if (kind.equals("service")) {
-            Await.until("the service counts", NamespaceRing.PATIENCE, () -> {
+            Await.until("the service counts", NamespaceRing.TIMEOUT, () -> {
                 node.shell("counter:add 5");
                 return Long.parseLong(node.shell("counter:total")) >= 5;
             });
@@ -114,7 +114,7 @@ class NewProviderIT {
         Run built = run(workspace, "mvn", "-o", "-q", "-B", "package");
         assertEquals(0, built.status(), built.output());
         Deployment.drop(node, workspace.resolve("target/example.application.chat-0.1.0-SNAPSHOT.jar"));
-        Await.until("the node receives its own message", NamespaceRing.PATIENCE, () -> {
+        Await.until("the node receives its own message", NamespaceRing.TIMEOUT, () -> {
             node.shell("chat:send hello");
             return node.shell("chat:received").contains("1: hello");
         });

@@ -120,7 +120,7 @@ class ServiceIdIT {
                 "one");
         try {
             List<String> names = List.of("own8", "own33", "own34", "satellite", "maglev", "nozzle");
-            Await.untilHolds("all services are attached", TIMEOUT, () -> {
+            Await.untilAsserted("all services are attached", TIMEOUT, () -> {
                 String services = node.shell("services");
                 for (String name : names) {
                     assertTrue(
@@ -135,7 +135,7 @@ class ServiceIdIT {
             Files.writeString(configuration, CONFIGURATION + "maglev {\npool {\nweb {\nbackends: 10.77.0.1\n}\n}\n}\n");
             assertNamesMaglevOnly(conflictsOfCheck(configuration, deploy));
             node.shell("cfgtool -R");
-            Await.untilHolds(
+            Await.untilAsserted(
                     "the log names the conflict",
                     TIMEOUT,
                     () -> assertNamesMaglevOnly(conflicts(node.log().lines())));

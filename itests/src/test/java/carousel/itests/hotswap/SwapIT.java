@@ -291,9 +291,9 @@ public class SwapIT {
                     if (change == SwapPart.Change.DEPLOY_ONE_NEVER_SEEN) {
                         continue; // This framework has no deploy directory.
                     }
-                    bundles.take(part.away(change, jars));
+                    bundles.take(part.removalSteps(change, jars));
                     awaitArrivals(part + " is away: " + change);
-                    bundles.take(part.back(change, jars, directory));
+                    bundles.take(part.restoreSteps(change, jars, directory));
                     awaitArrivals(part + " is back: " + change);
                     bundles.take(part.restore(change, jars, directory));
                     awaitMembers(1, 2);
@@ -325,11 +325,11 @@ public class SwapIT {
             CpgSession session = service(Cpg.class).join(GROUP, listener);
             session.joined().get(10, TimeUnit.SECONDS);
             RingId ring = status().ring().ring();
-            bundles.take(SwapPart.CPG.away(change, jars));
+            bundles.take(SwapPart.CPG.removalSteps(change, jars));
             if (change == SwapPart.Change.STOP_AND_START) {
                 assertEquals("the ring does not need it", ring, status().ring().ring());
             }
-            bundles.take(SwapPart.CPG.back(change, jars, directory));
+            bundles.take(SwapPart.CPG.restoreSteps(change, jars, directory));
             assertTrue(
                     "the listener gets a reason",
                     !listener.reason.get(10, TimeUnit.SECONDS).isEmpty());

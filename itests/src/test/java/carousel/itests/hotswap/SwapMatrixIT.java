@@ -14,7 +14,7 @@ import carousel.itests.fixture.UnencryptedPackets;
 import carousel.itests.fixture.traffic.GroupPeer;
 import carousel.itests.fixture.traffic.Traffic;
 import carousel.itests.hotswap.SwapPart.Change;
-import carousel.itests.hotswap.SwapPart.Claim;
+import carousel.itests.hotswap.SwapPart.Guarantee;
 import carousel.itests.hotswap.SwapPart.Jars;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Stops, updates, replaces, reinstalls and deploys each kind of bundle on node 3 while all nodes send. Node 1 is a
- * Corosync daemon. {@link SwapPart.Claim} states what must hold for each bundle.
+ * Corosync daemon. {@link SwapPart.Guarantee} states what must hold for each bundle.
  */
 class SwapMatrixIT {
     private static final int DAEMON = 1;
@@ -114,7 +114,7 @@ class SwapMatrixIT {
             long before = peer.count();
             Await.until(
                     "messages keep arriving at node " + (i + 1),
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> peer.count() >= before + MIN_MESSAGES);
         }
     }
@@ -147,7 +147,7 @@ class SwapMatrixIT {
             sent[i] = traffic.get(i).stop();
         }
         List<Integer> stayed = List.of(DAEMON, OTHER);
-        Await.until("all messages of the remaining nodes are delivered", NamespaceRing.PATIENCE, () -> {
+        Await.until("all messages of the remaining nodes are delivered", NamespaceRing.TIMEOUT, () -> {
             for (int member : stayed) {
                 for (int sender : stayed) {
                     if (of(List.of(sender), peer(member)).size() != sent[sender - 1]) {
@@ -186,10 +186,10 @@ class SwapMatrixIT {
         send(3);
         boolean anyLeft = false;
         for (Change change : Change.values()) {
-            boolean leaves = part.claim(change) == Claim.LEAVES;
+            boolean leaves = part.guarantee(change) == Guarantee.LEAVES;
             int logged = ring.logFile(NODE).length();
             String before = ringId();
-            List<String> steps = new ArrayList<>(part.away(change, jars));
+            List<String> steps = new ArrayList<>(part.removalSteps(change, jars));
             if (part != SwapPart.SHELL) { // The test needs the shell to control the node.
                 bundles.take(steps);
                 steps.clear();
@@ -198,7 +198,7 @@ class SwapMatrixIT {
                     assertReloadIsRejected();
                 }
             }
-            steps.addAll(part.back(change, jars, deploy));
+            steps.addAll(part.restoreSteps(change, jars, deploy));
             bundles.take(steps);
             ring.awaitRing(DAEMON, OTHER, NODE);
             assertTrafficContinues(3);
@@ -208,8 +208,8 @@ class SwapMatrixIT {
                 ring.awaitRing(DAEMON, OTHER, NODE);
                 assertTrafficContinues(3);
             }
-            Claim claim = hasLostAllLinks(logged) ? Claim.LEAVES : part.claim(change);
-            anyLeft |= claim == Claim.LEAVES;
+            Guarantee claim = hasLostAllLinks(logged) ? Guarantee.LEAVES : part.guarantee(change);
+            anyLeft |= claim == Guarantee.LEAVES;
             switch (claim) {
                 case UNNOTICED -> assertEquals(before, ringId(), change + " made a new ring");
                 case SYNCHRONISES ->
@@ -250,18 +250,18 @@ class SwapMatrixIT {
         send(2);
         GroupPeer before = ring.join(NODE, group, group + NODE);
         awaitMembers(3);
-        before.awaitMembers(3, NamespaceRing.PATIENCE);
-        bundles.take(part.away(change, jars));
+        before.awaitMembers(3, NamespaceRing.TIMEOUT);
+        bundles.take(part.removalSteps(change, jars));
         if (change != Change.UPDATE && change != Change.REPLACE_BY_ANOTHER) {
             awaitMembers(2);
             ring.awaitRing(DAEMON, OTHER, NODE); // the ring does not need it
         }
         assertTrafficContinues(2);
-        bundles.take(part.back(change, jars, deploy));
+        bundles.take(part.restoreSteps(change, jars, deploy));
         awaitMembers(2); // The node's sessions have ended and do not rejoin by themselves.
         GroupPeer after = ring.join(NODE, group, group + NODE + "-again");
         awaitMembers(3);
-        after.awaitMembers(3, NamespaceRing.PATIENCE);
+        after.awaitMembers(3, NamespaceRing.TIMEOUT);
         assertTrafficContinues(2);
         bundles.take(part.restore(change, jars, deploy));
         ring.awaitRing(DAEMON, OTHER, NODE);
@@ -271,7 +271,7 @@ class SwapMatrixIT {
 
     private void awaitMembers(int count) throws InterruptedException {
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(count, NamespaceRing.PATIENCE);
+            peer.awaitMembers(count, NamespaceRing.TIMEOUT);
         }
     }
 
@@ -287,15 +287,15 @@ class SwapMatrixIT {
             long changes = changes();
             bundles.take(List.of("update " + bundle + " " + next));
             ring.awaitRing(DAEMON, OTHER, NODE);
-            peer(DAEMON).awaitMembers(3, NamespaceRing.PATIENCE);
-            peer(NODE).awaitMembers(3, NamespaceRing.PATIENCE);
-            Await.until("the application sees the ring changes", NamespaceRing.PATIENCE, () -> changes() > changes);
+            peer(DAEMON).awaitMembers(3, NamespaceRing.TIMEOUT);
+            peer(NODE).awaitMembers(3, NamespaceRing.TIMEOUT);
+            Await.until("the application sees the ring changes", NamespaceRing.TIMEOUT, () -> changes() > changes);
             assertTrue(peer(DAEMON).members().contains(process), "the session is the same");
             long before = of(List.of(NODE), peer(DAEMON)).size();
             peer(NODE).send(10, before + 1, "3000");
             Await.until(
                     "the daemon receives the session's messages",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> of(List.of(NODE), peer(DAEMON)).size() == before + 10);
             assertTrafficContinues(3);
         }
@@ -333,7 +333,7 @@ class SwapMatrixIT {
             sent += sender.stop();
         }
         for (GroupPeer peer : members) {
-            peer.awaitCount(sent, NamespaceRing.PATIENCE);
+            peer.awaitCount(sent, NamespaceRing.TIMEOUT);
             peer.messages().assertSameAs(members.get(0).messages());
         }
     }

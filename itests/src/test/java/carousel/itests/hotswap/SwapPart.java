@@ -8,18 +8,18 @@ import java.util.List;
 
 /** A kind of bundle that is swapped at run time: one row of the test matrix. */
 enum SwapPart {
-    CRYPTO("carousel.crypto.jce", Claim.UNNOTICED),
-    COMPRESSION("carousel.compression.zlib", Claim.UNNOTICED),
-    TRANSPORT("carousel.transport.udp", Claim.LEAVES),
-    CPG("carousel.service.cpg", Claim.CLIENTS_END),
-    QUORUM("carousel.service.quorum", Claim.SYNCHRONISES),
-    CMAP("carousel.service.cmap", Claim.SYNCHRONISES),
-    CFG("carousel.service.cfg", Claim.SYNCHRONISES),
-    SHELL("carousel.shell", Claim.UNNOTICED),
-    CONFIG("carousel.config", Claim.UNNOTICED);
+    CRYPTO("carousel.crypto.jce", Guarantee.UNNOTICED),
+    COMPRESSION("carousel.compression.zlib", Guarantee.UNNOTICED),
+    TRANSPORT("carousel.transport.udp", Guarantee.LEAVES),
+    CPG("carousel.service.cpg", Guarantee.CLIENTS_END),
+    QUORUM("carousel.service.quorum", Guarantee.SYNCHRONISES),
+    CMAP("carousel.service.cmap", Guarantee.SYNCHRONISES),
+    CFG("carousel.service.cfg", Guarantee.SYNCHRONISES),
+    SHELL("carousel.shell", Guarantee.UNNOTICED),
+    CONFIG("carousel.config", Guarantee.UNNOTICED);
 
     /** The guarantee for swapping the bundle on one node. */
-    enum Claim {
+    enum Guarantee {
         /** No message is lost, and the ring does not change. */
         UNNOTICED,
         /** No message is lost. When the bundle returns, the members form a new ring to synchronise it. */
@@ -40,11 +40,11 @@ enum SwapPart {
     }
 
     private final String bundle;
-    private final Claim claim;
+    private final Guarantee guarantee;
 
-    SwapPart(String bundle, Claim claim) {
+    SwapPart(String bundle, Guarantee guarantee) {
         this.bundle = bundle;
-        this.claim = claim;
+        this.guarantee = guarantee;
     }
 
     String bundle() {
@@ -52,9 +52,9 @@ enum SwapPart {
     }
 
     /** Returns the guarantee for a change. A node that cannot decompress its peers' messages drops out of the ring. */
-    Claim claim(Change change) {
+    Guarantee guarantee(Change change) {
         boolean isAway = change != Change.UPDATE && change != Change.REPLACE_BY_ANOTHER;
-        return this == COMPRESSION && isAway ? Claim.LEAVES : claim;
+        return this == COMPRESSION && isAway ? Guarantee.LEAVES : guarantee;
     }
 
     /** Returns the symbolic name of an equivalent third-party bundle. */
@@ -81,7 +81,7 @@ enum SwapPart {
     }
 
     /** Returns the {@code BundleSteps} that remove or replace the bundle. An update needs none. */
-    List<String> away(Change change, Jars jars) {
+    List<String> removalSteps(Change change, Jars jars) {
         return switch (change) {
             case STOP_AND_START -> List.of("stop " + bundle);
             case UPDATE -> List.of();
@@ -91,7 +91,7 @@ enum SwapPart {
     }
 
     /** Returns the steps that bring back the bundle or its replacement. */
-    List<String> back(Change change, Jars jars, Path deploy) {
+    List<String> restoreSteps(Change change, Jars jars, Path deploy) {
         return switch (change) {
             case STOP_AND_START -> List.of("start " + bundle);
             case UPDATE -> List.of("update " + bundle + " " + jars.newer());

@@ -98,9 +98,9 @@ class SwapSoakIT {
             while (true) {
                 SwapPart part = PARTS.get(random.nextInt(PARTS.size()));
                 Change change = CHANGES.get(random.nextInt(CHANGES.size()));
-                SwapPart.Claim claim = part.claim(change);
+                SwapPart.Guarantee claim = part.guarantee(change);
                 boolean mayLeave = part == SwapPart.COMPRESSION && change == Change.UPDATE;
-                if (!mayLeave && (claim == SwapPart.Claim.UNNOTICED || claim == SwapPart.Claim.SYNCHRONISES)) {
+                if (!mayLeave && (claim == SwapPart.Guarantee.UNNOTICED || claim == SwapPart.Guarantee.SYNCHRONISES)) {
                     return new Swap(NODES[random.nextInt(NODES.length)], part, change);
                 }
             }
@@ -108,27 +108,27 @@ class SwapSoakIT {
 
         void take(Jars jars) throws IOException, InterruptedException {
             Path deploy = ring.node(node).deploy();
-            List<String> steps = new ArrayList<>(part.away(change, jars));
-            steps.addAll(part.back(change, jars, deploy));
+            List<String> steps = new ArrayList<>(part.removalSteps(change, jars));
+            steps.addAll(part.restoreSteps(change, jars, deploy));
             steps.addAll(part.restore(change, jars, deploy));
             new NodeBundles(ring.node(node)).take(steps);
         }
     }
 
-    private record Held(Resources resources, long descriptors) {
-        static Map<Integer, Held> now() throws IOException {
-            Map<Integer, Held> held = new HashMap<>();
+    private record ResourceUsage(Resources resources, long descriptors) {
+        static Map<Integer, ResourceUsage> now() throws IOException {
+            Map<Integer, ResourceUsage> held = new HashMap<>();
             for (int node : NODES) {
                 NodeProcess process = ring.node(node);
                 String pid = Files.readString(process.state().resolve("pid")).strip();
                 try (Stream<Path> descriptors = Files.list(Path.of("/proc", pid, "fd"))) {
-                    held.put(node, new Held(new NodeBundles(process).resources(), descriptors.count()));
+                    held.put(node, new ResourceUsage(new NodeBundles(process).resources(), descriptors.count()));
                 }
             }
             return held;
         }
 
-        boolean hasNotGrown(Held before) {
+        boolean hasNotGrown(ResourceUsage before) {
             return resources.threads() <= before.resources.threads() + SPARE_THREADS
                     && resources.classes() <= before.resources.classes() + SPARE_CLASSES
                     && resources.directBytes() <= before.resources.directBytes() + SPARE_DIRECT_BYTES
@@ -148,16 +148,16 @@ class SwapSoakIT {
             peers.add(ring.join(node, "soak", "soak" + node));
         }
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(NODES.length, NamespaceRing.PATIENCE);
+            peer.awaitMembers(NODES.length, NamespaceRing.TIMEOUT);
         }
         for (GroupPeer peer : peers) {
             traffic.add(peer.traffic(SEED + 1_000_000L * traffic.size()));
         }
         Random random = new Random(SEED);
-        Map<Integer, Held> before = new HashMap<>();
+        Map<Integer, ResourceUsage> before = new HashMap<>();
         for (int i = 0; i < SWAPS; i++) {
             if (i == WARM_UP) {
-                before.putAll(Held.now());
+                before.putAll(ResourceUsage.now());
             }
             Swap swap = Swap.random(random);
             try {
@@ -174,7 +174,7 @@ class SwapSoakIT {
         assertTrue(sent >= 10L * SWAPS, "only " + sent + " messages were sent beside " + SWAPS + " swaps");
         try {
             for (GroupPeer peer : peers) {
-                peer.awaitCount(sent, NamespaceRing.PATIENCE);
+                peer.awaitCount(sent, NamespaceRing.TIMEOUT);
                 peer.messages().assertSameAs(peers.get(0).messages());
             }
         } catch (AssertionError e) {
@@ -215,9 +215,9 @@ class SwapSoakIT {
     }
 
     /** Waits for the idle nodes to release in-flight buffers and collected objects, which are not leaks. */
-    private static void awaitNothingLeft(Map<Integer, Held> before) throws InterruptedException {
-        Await.until("nodes hold what they held before", NamespaceRing.PATIENCE, () -> {
-            Map<Integer, Held> now = Held.now();
+    private static void awaitNothingLeft(Map<Integer, ResourceUsage> before) throws InterruptedException {
+        Await.until("nodes hold what they held before", NamespaceRing.TIMEOUT, () -> {
+            Map<Integer, ResourceUsage> now = ResourceUsage.now();
             if (now.entrySet().stream().allMatch(held -> held.getValue().hasNotGrown(before.get(held.getKey())))) {
                 return true;
             }

@@ -96,12 +96,12 @@ class KnetCryptoLiveIT {
 
     /** By knet-wire 5.2, for 65535 bytes of IP packet. */
     private static int loopbackDataMtu(CryptoSettings crypto) {
-        int room = 65_535 - IP_AND_UDP_BYTES - HASH_BYTES.get(crypto.hash());
+        int capacityBytes = 65_535 - IP_AND_UDP_BYTES - HASH_BYTES.get(crypto.hash());
         if (!crypto.cipher().equals("none")) {
-            room -= SALT_BYTES;
-            room -= room % BLOCK_BYTES + 1;
+            capacityBytes -= SALT_BYTES;
+            capacityBytes -= capacityBytes % BLOCK_BYTES + 1;
         }
-        return room - MAX_HEADER_BYTES;
+        return capacityBytes - MAX_HEADER_BYTES;
     }
 
     @Test
@@ -129,7 +129,7 @@ class KnetCryptoLiveIT {
             ours.end(0);
             libknet.end(0);
             assertTrue(relay.packets() > 0);
-            assertEquals(0, relay.clearPackets());
+            assertEquals(0, relay.unencryptedPackets());
         }
     }
 
@@ -166,7 +166,7 @@ class KnetCryptoLiveIT {
         pair.startLibknet();
         pair.settings = pair.settings.withCrypto(settings("aes256", "sha256", 2));
         pair.startOurs();
-        checkNotHeard(pair, DropReason.NOT_AUTHENTIC);
+        checkNotReceived(pair, DropReason.NOT_AUTHENTIC);
     }
 
     @Test
@@ -176,10 +176,10 @@ class KnetCryptoLiveIT {
         pair.settings = pair.settings.withCrypto(settings("none", "sha256", 2));
         pair.cryptos = CarouselPeer.cryptos();
         pair.startOurs();
-        checkNotHeard(pair, DropReason.NOT_AUTHENTIC);
+        checkNotReceived(pair, DropReason.NOT_AUTHENTIC);
     }
 
-    private static void checkNotHeard(KnetPair pair, DropReason reason) throws InterruptedException {
+    private static void checkNotReceived(KnetPair pair, DropReason reason) throws InterruptedException {
         Await.until(
                 "packets are refused",
                 KnetPair.TIMEOUT,
@@ -216,13 +216,14 @@ class KnetCryptoLiveIT {
         // compare both sides while no packet is in flight
         Await.until("pings and pongs agree", KnetPair.TIMEOUT, () -> {
             LinkStatistics here = pair.ours.status(KnetPair.LIBKNET, 0).statistics();
-            Values there = pair.libknet.status(KnetPair.OURS, 0);
-            return here.ping().txPackets() == there.get("rx_ping_packets")
-                    && here.ping().rxPackets() == there.get("tx_ping_packets")
-                    && here.pong().txPackets() == there.get("rx_pong_packets")
-                    && here.pong().rxPackets() == there.get("tx_pong_packets")
+            Values libknetStatus = pair.libknet.status(KnetPair.OURS, 0);
+            return here.ping().txPackets() == libknetStatus.get("rx_ping_packets")
+                    && here.ping().rxPackets() == libknetStatus.get("tx_ping_packets")
+                    && here.pong().txPackets() == libknetStatus.get("rx_pong_packets")
+                    && here.pong().rxPackets() == libknetStatus.get("tx_pong_packets")
                     && here.ping().txBytes()
-                            == here.ping().txPackets() * (there.get("tx_ping_bytes") / there.get("tx_ping_packets"));
+                            == here.ping().txPackets()
+                                    * (libknetStatus.get("tx_ping_bytes") / libknetStatus.get("tx_ping_packets"));
         });
         assertEquals(
                 pair.ours.statistics().txCryptByteOverhead(),

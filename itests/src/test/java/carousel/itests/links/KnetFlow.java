@@ -13,7 +13,7 @@ final class KnetFlow {
     private static final int INTERVAL_MICROS = 1000;
     private static final int BYTES = 700;
     /** The newest messages may still be in flight on a different link. */
-    private static final int UNDER_WAY = 100;
+    private static final int MAX_IN_FLIGHT = 100;
 
     private static final int QUIET_TURNS = 20;
 
@@ -53,8 +53,8 @@ final class KnetFlow {
     /** Waits until new messages have been arriving for a while, and checks that none of them is lost. */
     void checkNothingIsLostFromNowOn(boolean inOrder) throws InterruptedException {
         long from = position.get();
-        long to = from + UNDER_WAY;
-        awaitNewest(to + UNDER_WAY);
+        long to = from + MAX_IN_FLIGHT;
+        awaitNewest(to + MAX_IN_FLIGHT);
         checkComplete(from, to, inOrder);
     }
 

@@ -33,14 +33,14 @@ class KnetIntroductionIT {
     private final String network = "127." + (1 + ProcessHandle.current().pid() % 254) + ".";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Returns a node's configuration, with its own log file. */
     private Path file(String name) throws IOException {
-        Path logs = Files.createDirectory(folder.resolve(name + ".log"));
+        Path logs = Files.createDirectory(directory.resolve(name + ".log"));
         Path key = Files.write(logs.resolve("authkey"), new byte[256]);
         return Files.writeString(
-                folder.resolve(name + ".conf"),
+                directory.resolve(name + ".conf"),
                 Files.readString(EXAMPLE)
                         .replace("192.168.", network)
                         .replace("/var/log/cluster", logs.toString())
@@ -51,9 +51,9 @@ class KnetIntroductionIT {
     private NodeProcess start(String name) throws IOException, InterruptedException {
         String file = file(name).toString();
         ProgramRun check = ProgramRun.of(
-                folder, List.of(DISTRIBUTION.resolve("bin/carousel-check").toString(), "--node", name, file));
+                directory, List.of(DISTRIBUTION.resolve("bin/carousel-check").toString(), "--node", name, file));
         assertEquals(0, check.status(), check::toString);
-        return new NodeProcess(DISTRIBUTION, folder.resolve(name), List.of(), "-c", file, "--node", name);
+        return new NodeProcess(DISTRIBUTION, directory.resolve(name), List.of(), "-c", file, "--node", name);
     }
 
     /** Link 2 has the highest priority and carries all traffic. Link 1 needs SCTP, which is not available here. */

@@ -32,9 +32,11 @@ record KnetMessages(int target, long first, int count, long seed, int minBytes, 
         }
 
         static Received parse(String line) {
-            String[] words = line.split(" ", 3);
+            String[] arguments = line.split(" ", 3);
             return new Received(
-                    Long.parseLong(words[0]), Integer.parseInt(words[1]), Integer.parseUnsignedInt(words[2], 16));
+                    Long.parseLong(arguments[0]),
+                    Integer.parseInt(arguments[1]),
+                    Integer.parseUnsignedInt(arguments[2], 16));
         }
     }
 

@@ -23,7 +23,7 @@ class KnetNamespaceLiveIT {
     private static final int DATA_MTU = 1446;
     private static final int DATA_MTU_IPV6 = 1426;
     /** aes256 and sha256. */
-    private static final int DATA_MTU_SEALED = 1397;
+    private static final int DATA_MTU_ENCRYPTED = 1397;
 
     private static KnetNamespaces namespaces;
     private static NodeEventLoop loop;
@@ -90,7 +90,7 @@ class KnetNamespaceLiveIT {
     void dataMtuAgreesWithEncryption() throws Exception {
         KnetPair pair = pair();
         pair.settings = pair.settings.withCrypto(new CryptoSettings("openssl", "aes256", "sha256", KnetPair.key(5)));
-        checkAroundFragmentBorders(pair, DATA_MTU_SEALED);
+        checkAroundFragmentBorders(pair, DATA_MTU_ENCRYPTED);
     }
 
     @Test

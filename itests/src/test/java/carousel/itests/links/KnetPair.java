@@ -108,7 +108,7 @@ final class KnetPair implements AutoCloseable {
     }
 
     void addLibknetLink(int link) {
-        InetSocketAddress remote = relay == null ? address(OURS, link) : relay.towards(OURS);
+        InetSocketAddress remote = relay == null ? address(OURS, link) : relay.addressFor(OURS);
         libknet.command("link " + OURS + " " + link + " " + arguments(address(LIBKNET, link)) + " "
                 + (libknetDynamic ? "dynamic 0" : arguments(remote)) + " "
                 + priority(link) + " " + PING_INTERVAL_MILLIS + " " + PING_TIMEOUT_MILLIS + " " + PONG_COUNT);
@@ -132,7 +132,7 @@ final class KnetPair implements AutoCloseable {
                 link,
                 "udp",
                 address(OURS, link),
-                oursDynamic ? null : relay == null ? address(LIBKNET, link) : relay.towards(LIBKNET),
+                oursDynamic ? null : relay == null ? address(LIBKNET, link) : relay.addressFor(LIBKNET),
                 priority(link),
                 PING_INTERVAL_MILLIS,
                 PING_TIMEOUT_MILLIS,
@@ -242,10 +242,10 @@ final class KnetPair implements AutoCloseable {
         int get();
     }
 
-    private static void await(String what, int count, Count counted) throws InterruptedException {
+    private static void await(String description, int count, Count counted) throws InterruptedException {
         int[] last = {0};
         try {
-            Await.until(count + " " + what, TIMEOUT, () -> (last[0] = counted.get()) >= count);
+            Await.until(count + " " + description, TIMEOUT, () -> (last[0] = counted.get()) >= count);
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + ", but " + last[0], e);
         }

@@ -26,7 +26,7 @@ final class LibknetPeer implements AutoCloseable {
 
     private final Process process;
     private final Writer commands;
-    private final BufferedReader answers;
+    private final BufferedReader responses;
 
     /** Starts the program, optionally after a command prefix that enters a network namespace. */
     LibknetPeer(int hostId, String... inside) throws IOException, InterruptedException {
@@ -36,7 +36,7 @@ final class LibknetPeer implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         commands = process.outputWriter(StandardCharsets.US_ASCII);
-        answers = process.inputReader(StandardCharsets.US_ASCII);
+        responses = process.inputReader(StandardCharsets.US_ASCII);
     }
 
     /** Returns why libknet is unavailable, or an empty result if it is available. */
@@ -52,9 +52,9 @@ final class LibknetPeer implements AutoCloseable {
 
     private static synchronized Path program() throws IOException, InterruptedException {
         if (program == null) {
-            Path folder = Files.createTempDirectory("knetpeer");
-            Path made = folder.resolve("knetpeer");
-            folder.toFile().deleteOnExit();
+            Path directory = Files.createTempDirectory("knetpeer");
+            Path made = directory.resolve("knetpeer");
+            directory.toFile().deleteOnExit();
             made.toFile().deleteOnExit();
             int status = run("cc", "-O2", "-Wall", "-Werror", "-o", made.toString(), SOURCE.toString(), "-lknet");
             assertEquals(0, status, "knetpeer.c does not compile");
@@ -77,22 +77,22 @@ final class LibknetPeer implements AutoCloseable {
         try {
             commands.write(command + "\n");
             commands.flush();
-            return answer(command);
+            return response(command);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private String answer(String command) throws IOException {
-        String answer = answers.readLine();
+    private String response(String command) throws IOException {
+        String response = responses.readLine();
         String name = command.split(" ", 2)[0];
-        if (answer == null) {
+        if (response == null) {
             throw new IOException("knetpeer ended instead of answering: " + name);
         }
-        if (!answer.startsWith("ok")) {
-            throw new IllegalStateException(name + ": " + answer);
+        if (!response.startsWith("ok")) {
+            throw new IllegalStateException(name + ": " + response);
         }
-        return answer.substring(2).strip();
+        return response.substring(2).strip();
     }
 
     private synchronized List<String> commandLines(String command) {
@@ -100,7 +100,7 @@ final class LibknetPeer implements AutoCloseable {
         List<String> lines = new ArrayList<>(count);
         try {
             for (int i = 0; i < count; i++) {
-                lines.add(answers.readLine());
+                lines.add(responses.readLine());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -152,8 +152,8 @@ final class LibknetPeer implements AutoCloseable {
     static final class Values {
         private final Map<String, String> values = new HashMap<>();
 
-        Values(String answer) {
-            for (String pair : answer.split(" ", -1)) {
+        Values(String response) {
+            for (String pair : response.split(" ", -1)) {
                 String[] parts = pair.split("=", 2);
                 values.put(parts[0], parts[1]);
             }

@@ -46,7 +46,7 @@ class NozzleIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
 
@@ -75,15 +75,15 @@ class NozzleIT {
         server.addAll(List.of("python3", "-c", SERVER, address));
         Await.until(
                 "node " + to + " has " + address,
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> addresses(to).contains(address));
         Process listening = new ProcessBuilder(server)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("server.log").toFile())
+                .redirectOutput(directory.resolve("server.log").toFile())
                 .redirectInput(new File("/dev/null"))
                 .start();
         try {
-            String answer = ring.cluster()
+            String response = ring.cluster()
                     .run(
                             "exec",
                             Integer.toString(from),
@@ -93,7 +93,9 @@ class NozzleIT {
                             address,
                             Integer.toString(STREAM_BYTES));
             assertEquals(
-                    Integer.toString(STREAM_BYTES), answer.strip(), Files.readString(folder.resolve("server.log")));
+                    Integer.toString(STREAM_BYTES),
+                    response.strip(),
+                    Files.readString(directory.resolve("server.log")));
         } finally {
             listening.destroy();
         }
@@ -108,7 +110,7 @@ class NozzleIT {
         Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         String first = "\nnozzle {\n\tname: noz0\n\tipaddr: 10.9.0.0\n\tipprefix: 24\n}\n";
-        ring = NamespaceRing.prepared(folder, 1, 1, (made, id) -> section(made, id, first));
+        ring = NamespaceRing.prepared(directory, 1, 1, (made, id) -> section(made, id, first));
         assertStream(1, 2, "10.9.0.2");
         assertStream(2, 1, "10.9.0.1");
         reload("\nnozzle {\n\tname: noz1\n\tipaddr: fd00:9::\n\tipprefix: 64\n}\n");
@@ -119,7 +121,7 @@ class NozzleIT {
             int node = id;
             Await.until(
                     "no interface on node " + id,
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> !addresses(node).contains("noz"));
         }
     }

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Alone;
-import carousel.itests.fixture.InsideKernel;
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.SctpKernel;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,11 +15,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Links over SCTP, under a kernel that has it. */
 @Alone
 class SctpIT {
-    private static void holds(String tests, int count) throws Exception {
+    private static void assertTestsPass(String tests, int count) throws Exception {
         ProgramRun check =
                 ProgramRun.of(Path.of("."), List.of(System.getProperty("native.dir") + "/sctp-kernel", "--check"));
         assumeTrue(check.status() == 0, () -> "skipped: " + check.output() + check.errors());
-        ProgramRun run = InsideKernel.run(tests);
+        ProgramRun run = SctpKernel.run(tests);
         assertEquals(0, run.status(), run.output() + run.errors());
         String last = run.output().strip().lines().reduce("", (before, line) -> line);
         assertEquals("passed: " + count, last, run.output() + run.errors());
@@ -27,13 +27,13 @@ class SctpIT {
 
     @Test
     void exchangesPackets() throws Exception {
-        holds("class:" + SctpLinks.class.getName(), 9);
+        assertTestsPass("class:" + SctpLinks.class.getName(), 9);
     }
 
     /** Each test boots its own kernel, because together they would exceed the time limit of one. */
     @ParameterizedTest
     @ValueSource(strings = {"sealedTrafficAndACut", "clearTrafficOverIpv6", "theBundleIsReplacedUnderLoad"})
     void formsARingWithADaemon(String scenario) throws Exception {
-        holds("method:" + SctpRing.class.getName() + "#" + scenario + "()", 1);
+        assertTestsPass("method:" + SctpRing.class.getName() + "#" + scenario + "()", 1);
     }
 }

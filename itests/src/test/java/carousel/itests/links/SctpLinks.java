@@ -41,7 +41,7 @@ class SctpLinks extends TransportContract {
      * in order.
      */
     @Test
-    void aPeerThatIsBehindMakesTheSenderLosePackets() throws Exception {
+    void senderDropsPacketsForSlowPeer() throws Exception {
         TransportLink link = connect(open("127.0.0.1", here), open("127.0.0.2", there));
         int sent = run(() -> {
             int count = 0;

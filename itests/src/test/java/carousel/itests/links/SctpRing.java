@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 class SctpRing {
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
 
@@ -32,7 +32,7 @@ class SctpRing {
     }
 
     /** By default the kernel tries a peer again after 3, 9, 21 and more seconds. Sockets take these settings when they are made. */
-    private static void haste(NamespaceRing ring, int id) throws IOException, InterruptedException {
+    private static void setShortSctpTimeouts(NamespaceRing ring, int id) throws IOException, InterruptedException {
         ring.cluster()
                 .run(
                         "exec",
@@ -46,30 +46,30 @@ class SctpRing {
 
     /** A daemon, node 1, and a node of Carousel, node 2. */
     private void start(String... options) throws IOException, InterruptedException {
-        ring = NamespaceRing.prepared(folder, 1, 1, SctpRing::haste, options);
+        ring = NamespaceRing.prepared(directory, 1, 1, SctpRing::setShortSctpTimeouts, options);
     }
 
     /** Sends messages of many lengths from both nodes, and checks that both deliver them in the same order. */
-    private void talk(String group) throws IOException, InterruptedException {
+    private void exchangeMessages(String group) throws IOException, InterruptedException {
         List<GroupPeer> peers = List.of(ring.join(1, group, group + "1"), ring.join(2, group, group + "2"));
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(2, NamespaceRing.PATIENCE);
+            peer.awaitMembers(2, NamespaceRing.TIMEOUT);
         }
         for (GroupPeer peer : peers) {
             peer.send(100, 1, "100000");
         }
         for (GroupPeer peer : peers) {
-            peer.awaitCount(200, NamespaceRing.PATIENCE);
+            peer.awaitCount(200, NamespaceRing.TIMEOUT);
         }
         peers.get(0).messages().assertSameAs(peers.get(1).messages());
     }
 
     /** Counts the packets that pass the bridge with the configured code point. */
-    private void talkWithCodePoint(String group, String family) throws IOException, InterruptedException {
+    private void exchangeWithCodePoint(String group, String family) throws IOException, InterruptedException {
         nft("add table bridge marks");
         nft("add chain bridge marks passing { type filter hook forward priority 0 ; }");
         nft("add rule bridge marks passing " + family + " dscp 46 counter");
-        talk(group);
+        exchangeMessages(group);
         String rules = nft("list table bridge marks");
         assertTrue(rules.contains("counter packets ") && !rules.contains("counter packets 0 "), rules);
         assertFalse(ring.log(2).contains("without ip_dscp"), ring.log(2));
@@ -87,25 +87,25 @@ class SctpRing {
     void sealedTrafficAndACut() throws Exception {
         start("--set", "interface.0.knet_transport=sctp", "--crypto", "aes256/sha256", "--set", "totem.ip_dscp=46");
         assertTrue(links().contains("sctp (10.77.0.1->10.77.0.2) enabled connected"), links());
-        talkWithCodePoint("sealed", "ip");
+        exchangeWithCodePoint("sealed", "ip");
         ring.cluster().run("partition", "1", "2");
         ring.awaitRing(1);
         ring.awaitRing(2);
         ring.cluster().run("heal");
         ring.awaitRing(1, 2);
-        talk("again");
+        exchangeMessages("again");
     }
 
     @Test
     void clearTrafficOverIpv6() throws Exception {
         start("--set", "interface.0.knet_transport=sctp", "--ip", "6", "--set", "totem.ip_dscp=46");
-        talkWithCodePoint("clear", "ip6");
+        exchangeWithCodePoint("clear", "ip6");
     }
 
     /** The ring does not change, because the UDP link takes over. */
     @Test
     void theBundleIsReplacedUnderLoad() throws Exception {
-        ReloadRing loaded = new ReloadRing(folder, 1, 1, "--links", "2", "--set", "interface.1.knet_transport=sctp");
+        ReloadRing loaded = new ReloadRing(directory, 1, 1, "--links", "2", "--set", "interface.1.knet_transport=sctp");
         ring = loaded.ring();
         awaitBothLinks();
         loaded.underLoad(1, 2, () -> {
@@ -113,7 +113,7 @@ class SctpRing {
             bundles.take(List.of("stop carousel.transport.sctp"));
             Await.until(
                     "the link is down",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> !links().contains("LINK: 1 sctp (10.77.1.1->10.77.1.2) enabled connected"));
             bundles.take(List.of("start carousel.transport.sctp"));
             awaitBothLinks();
@@ -123,7 +123,7 @@ class SctpRing {
     private void awaitBothLinks() throws InterruptedException {
         Await.until(
                 "both links are up",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> links().contains("LINK: 0 udp (10.77.0.1->10.77.0.2) enabled connected")
                         && links().contains("LINK: 1 sctp (10.77.1.1->10.77.1.2) enabled connected"));
     }

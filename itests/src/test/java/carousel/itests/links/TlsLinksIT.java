@@ -29,7 +29,7 @@ class TlsLinksIT {
     private static final String OVER_TLS = "interface.0.knet_transport=tls";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
     private ReloadRing load;
@@ -47,7 +47,7 @@ class TlsLinksIT {
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         String[] all =
                 Stream.concat(Stream.of("--token", "3000"), Stream.of(options)).toArray(String[]::new);
-        ring = NamespaceRing.started(DISTRIBUTION, folder, 0, NODES, preparation, all);
+        ring = NamespaceRing.started(DISTRIBUTION, directory, 0, NODES, preparation, all);
         ring.awaitRing(1, 2, 3);
         load = new ReloadRing(ring, NODES);
     }
@@ -56,7 +56,7 @@ class TlsLinksIT {
     private void awaitLinks(String transport, int count) throws InterruptedException {
         for (int id = 1; id <= NODES; id++) {
             NodeProcess node = ring.node(id);
-            Await.until(count + " links over " + transport + " at node " + id, NamespaceRing.PATIENCE, () -> {
+            Await.until(count + " links over " + transport + " at node " + id, NamespaceRing.TIMEOUT, () -> {
                 String text = node.shell("carousel:links");
                 long connected = text.lines()
                         .filter(line -> line.contains(" " + transport + " ") && line.contains(" connected "))
@@ -71,7 +71,7 @@ class TlsLinksIT {
 
     private void assertNoException() throws IOException {
         for (int id = 1; id <= NODES; id++) {
-            assertFalse(ring.log(id).contains("Exception"), "see the log of node " + id + " in " + folder);
+            assertFalse(ring.log(id).contains("Exception"), "see the log of node " + id + " in " + directory);
         }
     }
 
@@ -94,37 +94,37 @@ class TlsLinksIT {
         ring.awaitRing(3);
         ring.cluster().run("heal");
         ring.awaitRing(1, 2, 3);
-        talk();
+        exchangeMessages();
         assertNoException();
     }
 
     private void killUnderLoad() throws Exception {
         int[] logged = {ring.logFile(1).length(), ring.logFile(2).length()};
         GroupPeer witness = load.peers().get(0);
-        CompletableFuture<Void> doomed = load.peers().get(2).sendInBackground(100_000, 77, "1500");
+        CompletableFuture<Void> interruptedSend = load.peers().get(2).sendInBackground(100_000, 77, "1500");
         long before = witness.count();
-        Await.until("node 3 sends", NamespaceRing.PATIENCE, () -> witness.count() > before);
+        Await.until("node 3 sends", NamespaceRing.TIMEOUT, () -> witness.count() > before);
         ring.kill(3);
-        doomed.handle((done, problem) -> problem).get(60, TimeUnit.SECONDS);
+        interruptedSend.handle((done, problem) -> problem).get(60, TimeUnit.SECONDS);
         ring.awaitRing(1, 2);
         String log = ring.logFile(1).substring(logged[0]) + ring.logFile(2).substring(logged[1]);
         assertFalse(log.contains("token timed out"), log);
     }
 
     /** Sends messages from all nodes and checks that all deliver them in the same order. */
-    private void talk() throws IOException, InterruptedException {
+    private void exchangeMessages() throws IOException, InterruptedException {
         List<GroupPeer> peers = new ArrayList<>();
         for (int id = 1; id <= NODES; id++) {
             peers.add(ring.join(id, "healed", "healed" + id));
         }
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(NODES, NamespaceRing.PATIENCE);
+            peer.awaitMembers(NODES, NamespaceRing.TIMEOUT);
         }
         for (GroupPeer peer : peers) {
             peer.send(100, 1 + peers.indexOf(peer), "100000");
         }
         for (GroupPeer peer : peers) {
-            peer.awaitCount(100 * NODES, NamespaceRing.PATIENCE);
+            peer.awaitCount(100 * NODES, NamespaceRing.TIMEOUT);
             peer.messages().assertSameAs(peers.get(0).messages());
         }
     }
@@ -210,7 +210,7 @@ class TlsLinksIT {
             int node = id;
             Await.until(
                     "node " + id + " has changed its key " + count + " times",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> ring.log(node)
                                     .lines()
                                     .filter(line -> line.contains("Links over tls use a new key"))
@@ -222,7 +222,7 @@ class TlsLinksIT {
     private void awaitLog(int id, String text) throws InterruptedException {
         Await.until(
                 "node " + id + " logs: " + text,
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> ring.log(id).contains(text));
     }
 

@@ -42,19 +42,19 @@ final class UdpRelay implements AutoCloseable {
     }
 
     private void start(DatagramChannel from, DatagramChannel to, InetSocketAddress target) {
-        Thread thread = new Thread(() -> pump(from, to, target), "relay to " + target);
+        Thread thread = new Thread(() -> forward(from, to, target), "relay to " + target);
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void pump(DatagramChannel from, DatagramChannel to, InetSocketAddress target) {
+    private void forward(DatagramChannel from, DatagramChannel to, InetSocketAddress target) {
         ByteBuffer packet = ByteBuffer.allocateDirect(MAX_PACKET_BYTES);
         while (from.isOpen() && to.isOpen()) {
             try {
                 from.receive(packet.clear());
                 packet.flip();
                 packets.incrementAndGet();
-                if (isClear(packet)) {
+                if (isUnencrypted(packet)) {
                     clearPackets.incrementAndGet();
                 }
                 to.send(packet, target);
@@ -65,7 +65,7 @@ final class UdpRelay implements AutoCloseable {
     }
 
     /** Returns whether a packet looks unencrypted. An encrypted packet does so with a probability of about 10^-10. */
-    private static boolean isClear(ByteBuffer packet) {
+    private static boolean isUnencrypted(ByteBuffer packet) {
         int type = packet.get(1) & 0xFF;
         return packet.get(0) == 1
                 && (type == 0 || (type >= 0x81 && type <= 0x84))
@@ -74,7 +74,7 @@ final class UdpRelay implements AutoCloseable {
     }
 
     /** Returns the address to which a host must send. */
-    InetSocketAddress towards(int host) {
+    InetSocketAddress addressFor(int host) {
         try {
             return (InetSocketAddress) (host == KnetPair.LIBKNET ? facingOurs : facingLibknet).getLocalAddress();
         } catch (IOException e) {
@@ -86,7 +86,7 @@ final class UdpRelay implements AutoCloseable {
         return packets.get();
     }
 
-    long clearPackets() {
+    long unencryptedPackets() {
         return clearPackets.get();
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests rings of two daemons, nodes 1 and 2, and a Carousel node over UDP without knet. */
 class WithoutKnetIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     private ReloadRing loaded;
 
@@ -34,7 +34,7 @@ class WithoutKnetIT {
     void nodeJoinsLeavesAndRejoins(String transport) throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        loaded = new ReloadRing(folder, 2, 1, "--transport", transport, "--set", "totem.ip_dscp=46");
+        loaded = new ReloadRing(directory, 2, 1, "--transport", transport, "--set", "totem.ip_dscp=46");
         loaded.underLoad(1, 3, () -> {});
         NamespaceRing ring = loaded.ring();
         assertEquals(
@@ -63,7 +63,7 @@ class WithoutKnetIT {
     void joinsByBroadcastAndReportsAStoppedNodeAsDisconnected() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        loaded = new ReloadRing(folder, 2, 1, "--transport", "udp", "--set", "interface.0.broadcast=yes");
+        loaded = new ReloadRing(directory, 2, 1, "--transport", "udp", "--set", "interface.0.broadcast=yes");
         NamespaceRing ring = loaded.ring();
         ring.cluster().run("stop", "2");
         ring.awaitRing(1, 3);

@@ -163,7 +163,7 @@ abstract class BalancerCluster {
 
     /** Waits until these balancers have the same table, different from the earlier one. */
     private static void awaitOther(String before, int... numbers) throws InterruptedException {
-        Await.untilHolds("there is another table", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("there is another table", MaglevLab.TIMEOUT, () -> {
             for (int number : numbers) {
                 assertNotEquals(before, lab.digest(number));
             }
@@ -217,7 +217,7 @@ abstract class BalancerCluster {
         assertTrue(MaglevLab.answer(ADDRESS).startsWith("b"));
 
         MaglevLab.run("m3", "nft", "delete table inet cut");
-        Await.untilHolds("both wishes are fulfilled everywhere", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("both wishes are fulfilled everywhere", MaglevLab.TIMEOUT, () -> {
             for (int number = 1; number <= 3; number++) {
                 assertEquals(
                         List.of("10.88.0.11", "10.88.0.12", "10.88.0.13", "10.88.0.21", "10.88.0.13"),
@@ -245,7 +245,7 @@ abstract class BalancerCluster {
         assertEquals(List.of("up", "up", "up", "up"), lab.states(3));
         delete(1, "pool.web.backend.more.addr");
         cut(2, backend);
-        Await.untilHolds("it is dead to all", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("it is dead to all", MaglevLab.TIMEOUT, () -> {
             for (int number = 1; number <= 3; number++) {
                 assertEquals(List.of("up", "down", "up"), lab.states(number));
             }
@@ -341,7 +341,7 @@ abstract class BalancerCluster {
             throws InterruptedException {
         List<String> command = new ArrayList<>(List.of("python3", "-c", PINGS, Integer.toString(bytes), kind, tunnel));
         command.addAll(sources);
-        Await.untilHolds(
+        Await.untilAsserted(
                 "all pings are answered, " + kind,
                 MaglevLab.TIMEOUT,
                 () -> assertEquals(
@@ -381,16 +381,16 @@ abstract class BalancerCluster {
                         .shell("carousel:cmapctl -g maglev.pool.web.slow_start_ms")
                         .contains("600000"));
         set(2, "pool.web.backend.more.addr", "10.88.0.13");
-        Await.untilHolds(
+        Await.untilAsserted(
                 "it begins with a tenth",
                 MaglevLab.TIMEOUT,
                 () -> assertEquals(List.of("10", "10", "10", "1"), lab.values(3, "state", "step")));
         set(3, "pool.web.slow_start_ms", "1000");
         set(3, "pool.web.backend.more.state", "disabled");
-        Await.untilHolds(
+        Await.untilAsserted(
                 "it is away", MaglevLab.TIMEOUT, () -> assertTrue(lab.states(1).contains("down")));
         delete(3, "pool.web.backend.more.state");
-        Await.untilHolds("it has its whole share", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("it has its whole share", MaglevLab.TIMEOUT, () -> {
             assertEquals(List.of("up", "up", "up", "up"), lab.states(1));
             assertEquals(List.of("10", "10", "10", "10"), lab.values(1, "state", "step"));
         });

@@ -58,7 +58,7 @@ final class Datagrams implements AutoCloseable {
 
     private final List<Process> processes = new ArrayList<>();
     private final Writer questions;
-    private final BufferedReader answers;
+    private final BufferedReader responses;
 
     /** Starts the traffic. The backends' output is written to the directory. */
     Datagrams(Path directory) throws IOException, InterruptedException {
@@ -73,15 +73,15 @@ final class Datagrams implements AutoCloseable {
                 .start();
         processes.add(client);
         questions = client.outputWriter(StandardCharsets.UTF_8);
-        answers = client.inputReader(StandardCharsets.UTF_8);
+        responses = client.inputReader(StandardCharsets.UTF_8);
     }
 
     /** Checks the datagrams since the previous call. */
     void assertNoneIsLost(String when) throws IOException {
         questions.write("\n");
         questions.flush();
-        String answer = String.valueOf(answers.readLine());
-        assertTrue(answer.matches("sent [0-9]{3,} lost 0"), when + ": " + answer);
+        String response = String.valueOf(responses.readLine());
+        assertTrue(response.matches("sent [0-9]{3,} lost 0"), when + ": " + response);
     }
 
     @Override

@@ -59,7 +59,7 @@ final class LongDownloads implements AutoCloseable {
     private final int count;
     private final Process process;
     private final Writer questions;
-    private final BufferedReader answers;
+    private final BufferedReader responses;
 
     /** Starts this many downloads. */
     LongDownloads(int count) throws IOException {
@@ -68,20 +68,20 @@ final class LongDownloads implements AutoCloseable {
                 .redirectErrorStream(true)
                 .start();
         questions = process.outputWriter(StandardCharsets.UTF_8);
-        answers = process.inputReader(StandardCharsets.UTF_8);
+        responses = process.inputReader(StandardCharsets.UTF_8);
     }
 
     /** Waits until each download has progressed, and counts them by backend. */
     Map<String, Integer> awaitProgress(String when) throws IOException {
         questions.write("\n");
         questions.flush();
-        String answer = String.valueOf(answers.readLine());
+        String response = String.valueOf(responses.readLine());
         Map<String, Integer> counts = new TreeMap<>();
         Pattern.compile("(\\w+)=(\\d+)")
-                .matcher(answer)
+                .matcher(response)
                 .results()
                 .forEach(found -> counts.put(found.group(1), Integer.parseInt(found.group(2))));
-        assertEquals(0, counts.remove("still"), when + ": " + answer);
+        assertEquals(0, counts.remove("still"), when + ": " + response);
         return counts;
     }
 

@@ -56,7 +56,7 @@ class MaglevChangeIT {
             keys.append("maglev.vip.v%1$d.addr str 192.0.2.%1$d\nmaglev.vip.v%1$d.pool str web\n".formatted(number));
         }
         lab.node(1).shell("carousel:cmapctl -p " + Files.writeString(directory.resolve("keys"), keys));
-        Await.untilHolds("all have all", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("all have all", MaglevLab.TIMEOUT, () -> {
             for (int number = 1; number <= BALANCERS; number++) {
                 assertEquals(BACKENDS + 3, lab.states(number).size());
                 assertEquals(ADDRESSES, lab.values(number, "state", "proto").size());

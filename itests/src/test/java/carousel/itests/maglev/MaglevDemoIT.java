@@ -40,8 +40,8 @@ class MaglevDemoIT {
         assertTrue(
                 last.matches("balancers m1 m2 \\| new connections: b[1-3] .*complete [1-9][0-9]*, broken 0"),
                 demo::toString);
-        ProgramRun places = ProgramRun.of(directory, List.of("ip", "netns", "list"));
-        assertFalse(places.output().contains("demo"), places::toString);
+        ProgramRun namespaces = ProgramRun.of(directory, List.of("ip", "netns", "list"));
+        assertFalse(namespaces.output().contains("demo"), namespaces::toString);
     }
 
     /** Presses a key, and waits until the following output matches the pattern. */

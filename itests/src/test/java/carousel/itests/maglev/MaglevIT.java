@@ -78,7 +78,7 @@ class MaglevIT {
         assertTrue(difference * difference / connections < 24, counts);
     }
 
-    private static Set<String> answers() throws Exception {
+    private static Set<String> responses() throws Exception {
         Set<String> names = new TreeSet<>();
         for (int i = 0; i < 40; i++) {
             names.add(MaglevLab.answer(ADDRESS));
@@ -96,7 +96,7 @@ class MaglevIT {
 
     @Test
     void downloadsSurviveBalancerFailureAndBreakOnlyWithTheirBackend() throws Exception {
-        assertEquals(Set.of("b1", "b2", "b3"), answers());
+        assertEquals(Set.of("b1", "b2", "b3"), responses());
         try (LongDownloads downloads = new LongDownloads(DOWNLOADS)) {
             Map<String, Integer> all = downloads.awaitProgress("nobody is dead");
             for (int number = 1; number <= 2; number++) {
@@ -113,7 +113,7 @@ class MaglevIT {
             downloads.assertAllContinue("it is back");
 
             lab.stopBackend(1);
-            Await.untilHolds(
+            Await.untilAsserted(
                     "the dead backend is found dead",
                     MaglevLab.TIMEOUT,
                     () -> assertEquals(List.of("down", "up", "up"), lab.states(1)));
@@ -131,7 +131,7 @@ class MaglevIT {
         try (LongDownloads downloads = new LongDownloads(DOWNLOADS)) {
             downloads.assertAllContinue("nothing has changed");
             set("pool.web.encap", "str", "ipip");
-            Await.untilHolds("both have other tunnels", MaglevLab.TIMEOUT, () -> {
+            Await.untilAsserted("both have other tunnels", MaglevLab.TIMEOUT, () -> {
                 assertEquals(List.of("ipip", "ipip", "ipip"), lab.values(1, "state", "encap"));
                 assertEquals(List.of("ipip", "ipip", "ipip"), lab.values(2, "state", "encap"));
             });
@@ -155,7 +155,7 @@ class MaglevIT {
     void forwardsIpv6ClientsThroughIpv4Tunnels() throws Exception {
         set("vip.six.addr", "str", "2001:db8:f::10");
         set("vip.six.pool", "str", "web");
-        Await.untilHolds(
+        Await.untilAsserted(
                 "both balance both addresses",
                 MaglevLab.TIMEOUT,
                 () -> assertEquals(
@@ -183,7 +183,7 @@ class MaglevIT {
         set("check.far.type", "str", "icmp");
         set("vip.six.addr", "str", "2001:db8:f::10");
         set("vip.six.pool", "str", "far");
-        Await.untilHolds("all ends of tunnels are up", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("all ends of tunnels are up", MaglevLab.TIMEOUT, () -> {
             for (int number = 1; number <= 2; number++) {
                 assertEquals(Collections.nCopies(6, "up"), lab.states(number));
             }
@@ -195,7 +195,7 @@ class MaglevIT {
         assertEquals(Set.of("b1", "b2", "b3"), names);
         set("vip.web.pool", "str", "far");
         lab.awaitAgreement(1, 2);
-        assertEquals(Set.of("b1", "b2", "b3"), answers());
+        assertEquals(Set.of("b1", "b2", "b3"), responses());
         for (String key : List.of("vip.web.pool", "vip.six.addr", "vip.six.pool", "check.far.type")) {
             delete(key);
         }
@@ -226,7 +226,7 @@ class MaglevIT {
         Await.until(
                 "the backend for trials answers",
                 MaglevLab.TIMEOUT,
-                () -> answers().contains(tunnel));
+                () -> responses().contains(tunnel));
         delete("pool.web.backend." + tunnel + ".weight");
         lab.awaitBalancers(1, 2);
         backend.destroy();

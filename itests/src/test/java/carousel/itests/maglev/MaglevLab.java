@@ -3,9 +3,9 @@ package carousel.itests.maglev;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.UnpackedNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Balancers of one ring between a client and three backends, in network namespaces ({@code cnf/commands/maglev-lab}). */
 final class MaglevLab {
-    static final Duration TIMEOUT = NamespaceRing.PATIENCE;
+    static final Duration TIMEOUT = NamespaceRing.TIMEOUT;
     static final Path COMMANDS = Path.of(System.getProperty("carousel.program")).resolveSibling("cnf/commands");
 
     private static final String SCRIPT = COMMANDS.resolve("maglev-lab").toString();
@@ -57,7 +57,7 @@ final class MaglevLab {
     /** Returns why the lab cannot run on this machine, or an empty result if it can. */
     static Optional<String> missing() throws IOException, InterruptedException {
         return Files.exists(Path.of("/dev/net/tun"))
-                ? RealCluster.missingForNamespaces()
+                ? CorosyncCluster.missingForNamespaces()
                 : Optional.of("there is no /dev/net/tun (modprobe tun)");
     }
 
@@ -109,7 +109,7 @@ final class MaglevLab {
             node(number).awaitMembers(TIMEOUT, members);
         }
         awaitAgreement(numbers);
-        Await.untilHolds("all backends are up", TIMEOUT, () -> {
+        Await.untilAsserted("all backends are up", TIMEOUT, () -> {
             for (int number : numbers) {
                 assertEquals(List.of("up", "up", "up"), states(number));
             }
@@ -118,7 +118,7 @@ final class MaglevLab {
 
     /** Waits until these nodes are at the same epoch with the same table. */
     void awaitAgreement(int... numbers) throws InterruptedException {
-        Await.untilHolds("all balancers agree", TIMEOUT, () -> {
+        Await.untilAsserted("all balancers agree", TIMEOUT, () -> {
             for (int number : numbers) {
                 assertEquals(epoch(numbers[0]), epoch(number));
                 assertEquals(digest(numbers[0]), digest(number));
@@ -140,20 +140,20 @@ final class MaglevLab {
         return output;
     }
 
-    private static List<String> inside(String place) {
-        return List.of("nsenter", "--net=/run/netns/" + NAME + "-" + place);
+    private static List<String> inside(String namespace) {
+        return List.of("nsenter", "--net=/run/netns/" + NAME + "-" + namespace);
     }
 
     /** Returns a command for a namespace: {@code client}, {@code router}, {@code mN}, or {@code b1} to {@code b3}. */
-    static List<String> command(String place, String... arguments) {
-        List<String> command = new ArrayList<>(inside(place));
+    static List<String> command(String namespace, String... arguments) {
+        List<String> command = new ArrayList<>(inside(namespace));
         command.addAll(List.of(arguments));
         return command;
     }
 
     /** Runs a command that must succeed, and returns what it printed. */
-    static String run(String place, String... arguments) throws IOException, InterruptedException {
-        return run(command(place, arguments));
+    static String run(String namespace, String... arguments) throws IOException, InterruptedException {
+        return run(command(namespace, arguments));
     }
 
     Path distribution() {

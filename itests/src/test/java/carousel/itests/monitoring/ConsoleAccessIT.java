@@ -53,7 +53,7 @@ class ConsoleAccessIT {
     @BeforeAll
     static void start() throws Exception {
         node = new NodeProcess(Path.of(System.getProperty("full.dir")), directory.resolve("node"), List.of());
-        Await.until("the console has started", NamespaceRing.PATIENCE, () -> !starts().isEmpty());
+        Await.until("the console has started", NamespaceRing.TIMEOUT, () -> !starts().isEmpty());
     }
 
     @AfterAll
@@ -70,7 +70,7 @@ class ConsoleAccessIT {
     private static String configure(String settings) throws Exception {
         int known = starts().size();
         Files.writeString(directory.resolve("node/etc/carousel.console.cfg"), settings);
-        Await.until("the settings are applied", NamespaceRing.PATIENCE, () -> starts().size() > known);
+        Await.until("the settings are applied", NamespaceRing.TIMEOUT, () -> starts().size() > known);
         return starts().get(known);
     }
 

@@ -91,7 +91,7 @@ class ConsoleIT {
     private static void awaitLog(int node, String line) throws InterruptedException {
         Await.until(
                 "node " + node + " logs " + line,
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> ring.log(node).contains(line));
     }
 
@@ -149,7 +149,7 @@ class ConsoleIT {
     @Order(LATE - 1)
     void disablesAndEnablesALinkButNotTheLastOne() throws Exception {
         page.press("links");
-        Await.until("the link has been up for ten seconds", NamespaceRing.PATIENCE, () -> {
+        Await.until("the link has been up for ten seconds", NamespaceRing.TIMEOUT, () -> {
             page.type(Keys.ESCAPE);
             page.press("Disable link 0 on node3");
             page.awaitText("Cancel");
@@ -249,7 +249,7 @@ class ConsoleIT {
         page.press("Download");
         Path downloaded = directory.resolve(
                 page.run("return document.querySelector('[download]').download").toString());
-        Await.until("the archive is there", NamespaceRing.PATIENCE, () -> Files.size(downloaded) > 0);
+        Await.until("the archive is there", NamespaceRing.TIMEOUT, () -> Files.size(downloaded) > 0);
         assertEquals(true, page.run("return document.querySelector('.chart img').naturalWidth > 0"));
         Path written = directory.resolve("command.zip");
         ring.node(3).shell("carousel:incident " + written);
@@ -284,9 +284,9 @@ class ConsoleIT {
         for (String name : List.of("overview", "links", "groups", "bundles", "timeline", "incident")) {
             page.press(name);
             page.inspect(name);
-            page.resemble(360, "dark");
+            page.emulateDisplay(360, "dark");
             page.inspect(name + "-phone");
-            page.resemble(1280, "light");
+            page.emulateDisplay(1280, "light");
         }
     }
 

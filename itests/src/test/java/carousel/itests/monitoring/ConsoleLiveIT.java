@@ -14,17 +14,22 @@ import org.junit.jupiter.api.io.TempDir;
 /** Measures how soon a page shows a failure, including the time that the ring needs to detect it. */
 @Alone
 class ConsoleLiveIT {
-    private static final long PROMISED_MILLIS = 2000;
+    private static final long MAX_DETECTION_MILLIS = 2000;
 
     @Test
-    void failuresAreSeenWithinTwoSeconds(@TempDir Path folder) throws Exception {
+    void failuresAreSeenWithinTwoSeconds(@TempDir Path directory) throws Exception {
         ConsoleRing console = ConsoleRing.start(
-                folder, 0, "--set", "interface.1.knet_ping_interval=100", "--set", "interface.1.knet_ping_timeout=400");
+                directory,
+                0,
+                "--set",
+                "interface.1.knet_ping_interval=100",
+                "--set",
+                "interface.1.knet_ping_timeout=400");
         NamespaceRing ring = console.ring();
         Browser page = console.browser();
         try {
             // A new link has up to ten times its normal timeout. Nodes take one sample per second.
-            Await.until("the links are ten seconds old", NamespaceRing.PATIENCE, () -> (Boolean) page.run("""
+            Await.until("the links are ten seconds old", NamespaceRing.TIMEOUT, () -> (Boolean) page.run("""
                     return import('./state.js').then(({state}) => [2, 3].every(id => state.details.get(id).traffic.length > 10))
                     """));
             page.awaitText("\u2713 Quorate");
@@ -38,7 +43,7 @@ class ConsoleLiveIT {
             assertSeenSoon(page, "No quorum 1 of 3 nodes");
             page.inspect("no-quorum");
             ring.start(2);
-            ring.node(1).awaitMembers(NamespaceRing.PATIENCE, 1, 2);
+            ring.node(1).awaitMembers(NamespaceRing.TIMEOUT, 1, 2);
             assertSeenSoon(page, "Quorate 2 of 3 nodes");
             ring.kill(1);
             assertSeenSoon(page, "No connection");
@@ -51,7 +56,7 @@ class ConsoleLiveIT {
         long begin = System.nanoTime();
         page.awaitText(text);
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-        assertTrue(millis < PROMISED_MILLIS, "\"" + text + "\" took " + millis + " ms");
+        assertTrue(millis < MAX_DETECTION_MILLIS, "\"" + text + "\" took " + millis + " ms");
         System.out.println("\"" + text + "\" took " + millis + " ms");
     }
 }

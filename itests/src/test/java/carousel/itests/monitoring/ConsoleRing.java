@@ -13,20 +13,20 @@ import java.util.stream.Stream;
 
 /** A ring of optional daemons and three {@code full} nodes on two links, with a browser on the first node's page. */
 record ConsoleRing(NamespaceRing ring, Browser browser) {
-    static ConsoleRing start(Path folder, int daemons, String... options) throws Exception {
+    static ConsoleRing start(Path directory, int daemons, String... options) throws Exception {
         Optional<String> missing = NamespaceRing.missing(daemons).or(Browser::missing);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         String[] all =
                 Stream.concat(Stream.of("--links", "2"), Stream.of(options)).toArray(String[]::new);
         NamespaceRing ring = NamespaceRing.started(
-                Path.of(System.getProperty("full.dir")), folder, daemons, 3, (unused, id) -> {}, all);
+                Path.of(System.getProperty("full.dir")), directory, daemons, 3, (unused, id) -> {}, all);
         Browser browser = null;
         try {
             NodeProcess first = ring.node(daemons + 1);
-            browser = new Browser(first, folder);
+            browser = new Browser(first, directory);
             for (int id = daemons + 1; id <= daemons + 3; id++) {
                 NodeProcess node = ring.node(id);
-                Await.untilHolds("the console is served", NamespaceRing.PATIENCE, () -> node.shell("console"));
+                Await.untilAsserted("the console is served", NamespaceRing.TIMEOUT, () -> node.shell("console"));
             }
             browser.open(first.shell("console"));
             browser.awaitText("\u2713 Quorate");

@@ -131,7 +131,7 @@ class DoctorIT {
     }
 
     private void awaitDoctor(int status, String... expected) throws InterruptedException {
-        Await.untilHolds("doctor reports " + expected[0], NamespaceRing.PATIENCE, () -> {
+        Await.untilAsserted("doctor reports " + expected[0], NamespaceRing.TIMEOUT, () -> {
             try (ShellConnection shell = new ShellConnection(ring.node(1).state())) {
                 ShellConnection.Result result = shell.execute("doctor");
                 for (String text : expected) {
@@ -143,7 +143,7 @@ class DoctorIT {
     }
 
     private static void awaitText(Callable<String> source, String expected) throws InterruptedException {
-        Await.untilHolds(expected, NamespaceRing.PATIENCE, () -> {
+        Await.untilAsserted(expected, NamespaceRing.TIMEOUT, () -> {
             String text = source.call();
             assertTrue(text.contains(expected), text);
         });

@@ -31,7 +31,7 @@ class EventsIT {
     private static final int OWN_PORT = 1162;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Clients clients;
     private BackgroundRun manager;
@@ -45,10 +45,10 @@ class EventsIT {
         Optional<String> missing = Clients.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         assumeTrue(Files.exists(Path.of("/usr/sbin/snmptrapd")), "skipped: snmptrapd is missing (.ci/run installs it)");
-        clients = Clients.start(folder);
+        clients = Clients.start(directory);
         manager = snmptrapd(OWN_PORT);
         originalManager = snmptrapd(ORIGINAL_PORT);
-        Path socket = folder.resolve("bus");
+        Path socket = directory.resolve("bus");
         bus = clients.begin(
                 NODE, "dbus-daemon", "--session", "--nofork", "--print-address", "--address=unix:path=" + socket);
         bus.awaitText("unix:path=");
@@ -56,7 +56,7 @@ class EventsIT {
         signals.awaitText("NameAcquired");
         original = clients.begin(NODE, "corosync-notifyd", "-f", "-o", "-n", "-s", "-m", "127.0.0.1");
         original.awaitText("corosync-notify is now disconnected");
-        Path program = Files.writeString(folder.resolve("told"), "#!/bin/sh\necho \"$1\" >> " + reported() + "\n");
+        Path program = Files.writeString(directory.resolve("told"), "#!/bin/sh\necho \"$1\" >> " + reported() + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         Files.createFile(reported());
         NodeProcess node = clients.ring().node(NODE);
@@ -71,14 +71,14 @@ class EventsIT {
                 """.formatted(
                         OWN_PORT, socket, program));
         Deployment.drop(node, Path.of(System.getProperty("notify.jar")));
-        Await.until("quorum is told", NamespaceRing.PATIENCE, () -> lines().contains("node3[3] is now quorate"));
+        Await.until("quorum is told", NamespaceRing.TIMEOUT, () -> lines().contains("node3[3] is now quorate"));
     }
 
     private BackgroundRun snmptrapd(int port) throws Exception {
         BackgroundRun run = clients.begin(
                 NODE,
                 "env",
-                "SNMP_PERSISTENT_DIR=" + folder,
+                "SNMP_PERSISTENT_DIR=" + directory,
                 "sh",
                 "-c",
                 "exec /usr/sbin/snmptrapd -f -C -X -n -m '' -On -Lo --disableAuthorization=yes -F '%P %v\\n' udp:127.0.0.1:"
@@ -100,7 +100,7 @@ class EventsIT {
     }
 
     private Path reported() {
-        return folder.resolve("told.txt");
+        return directory.resolve("told.txt");
     }
 
     private List<String> lines() throws IOException {
@@ -118,7 +118,7 @@ class EventsIT {
         original.awaitText("link 1 to node 2 is now disconnected\n");
         clients.ring().cluster().run("heal");
         clients.ring().awaitRing(1, 2, NODE);
-        Await.untilHolds("all is told", NamespaceRing.PATIENCE, () -> {
+        Await.untilAsserted("all is told", NamespaceRing.TIMEOUT, () -> {
             List<String> expected =
                     notices(original.output()).stream().skip(knownToOriginal).toList();
             assertEquals(4 + 8 + 2, expected.stream().distinct().count(), "members, links, quorum: " + expected);

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
-import carousel.itests.fixture.RealCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,20 +28,20 @@ class FlightRecorderIT {
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path kept;
     private NodeProcess node;
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        Optional<String> missing = RealCluster.missingForNamespaces()
+        Optional<String> missing = CorosyncCluster.missingForNamespaces()
                 .or(() -> Files.isExecutable(Path.of("/usr/sbin/qb-blackbox"))
                         ? Optional.empty()
                         : Optional.of("libqb-tools is not installed (.ci/run installs it)"));
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        kept = Files.createDirectory(folder.resolve("kept"));
-        Path configuration = Files.writeString(folder.resolve("corosync.conf"), """
+        kept = Files.createDirectory(directory.resolve("kept"));
+        Path configuration = Files.writeString(directory.resolve("corosync.conf"), """
                 totem {
                 	version: 2
                 	cluster_name: flight
@@ -65,7 +65,7 @@ class FlightRecorderIT {
         List<String> inNetworkOfItsOwn = List.of("unshare", "-n", "sh", "-c", "ip link set lo up; exec \"$@\"", "sh");
         node = new NodeProcess(
                 DISTRIBUTION,
-                folder.resolve("home"),
+                directory.resolve("home"),
                 inNetworkOfItsOwn,
                 "--node",
                 "one",
@@ -107,7 +107,7 @@ class FlightRecorderIT {
 
     @Test
     void libqbReadsTheFlightDataAsSoonAsTheDumpIsConfirmed() throws Exception {
-        node.awaitMembers(NamespaceRing.PATIENCE, 1);
+        node.awaitMembers(NamespaceRing.TIMEOUT, 1);
         set("runtime.blackbox.dump_flight_data", "first");
         String first = replay();
         assertTrue(first.contains(" ->size [2098176 words]"), first);
@@ -134,7 +134,7 @@ class FlightRecorderIT {
 
         Path newest = Files.readSymbolicLink(kept.resolve("fdata"));
         set("logging.blackbox", "off");
-        Await.until("another second has begun", NamespaceRing.PATIENCE, () -> {
+        Await.until("another second has begun", NamespaceRing.TIMEOUT, () -> {
             set("runtime.blackbox.dump_flight_data", "off" + System.nanoTime());
             return files() > 1;
         });
@@ -150,7 +150,7 @@ class FlightRecorderIT {
     /** A daemon writes its flight data in the signal handler. A JVM cannot, so the next process writes it. */
     @Test
     void nextProcessWritesTheFlightDataOfAKilledNode() throws Exception {
-        node.awaitMembers(NamespaceRing.PATIENCE, 1);
+        node.awaitMembers(NamespaceRing.TIMEOUT, 1);
         set("runtime.blackbox.dump_state", "last words");
         Path state = node.state();
         long dead = node.pid();
@@ -159,10 +159,10 @@ class FlightRecorderIT {
         assertTrue(Files.exists(state.resolve("flight-recorder")));
 
         node.restart();
-        node.awaitMembers(NamespaceRing.PATIENCE, 1);
+        node.awaitMembers(NamespaceRing.TIMEOUT, 1);
         Await.until(
                 "the next process tells",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> node.log().contains("Process " + dead + " did not exit cleanly. Its flight data is in " + state));
         String text = replay(state.resolve("fdata"));
         assertTrue(text.contains("starting up"), text);

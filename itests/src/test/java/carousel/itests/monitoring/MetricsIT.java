@@ -22,13 +22,13 @@ class MetricsIT {
     private static final Pattern SERVED = Pattern.compile("Metrics are served at (http://[^ ]+/metrics)");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private UnpackedNode node;
 
     @BeforeEach
     void start() throws Exception {
-        node = UnpackedNode.start(Path.of(System.getProperty("full.archive")), folder);
+        node = UnpackedNode.start(Path.of(System.getProperty("full.archive")), directory);
         node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
     }
 

@@ -86,7 +86,7 @@ class NotificationsIT {
             """;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NodeProcess node;
 
@@ -94,10 +94,10 @@ class NotificationsIT {
     static void start() throws Exception {
         Optional<String> missing = Clients.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        Path configuration = Files.writeString(folder.resolve("corosync.conf"), CONFIGURATION);
+        Path configuration = Files.writeString(directory.resolve("corosync.conf"), CONFIGURATION);
         node = new NodeProcess(
                 Path.of(System.getProperty("full.dir")),
-                folder.resolve("node"),
+                directory.resolve("node"),
                 List.of(),
                 "-c",
                 configuration.toString(),
@@ -105,7 +105,7 @@ class NotificationsIT {
                 "one");
         Await.until(
                 "the node is ready",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> Files.exists(node.state().resolve("ready")));
     }
 
@@ -118,19 +118,19 @@ class NotificationsIT {
 
     /** After a settings change, the node's first event reports its quorum. */
     private static void configure(String settings) throws IOException {
-        Files.writeString(folder.resolve("node/etc/carousel.notify.cfg"), settings);
+        Files.writeString(directory.resolve("node/etc/carousel.notify.cfg"), settings);
     }
 
     private static void awaitLog(String text) throws InterruptedException {
         Await.until(
                 "the log has \"" + text + "\"",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> node.log().contains(text));
     }
 
     @Test
     void commandThatQueriesTheNodeIsDetected() throws Exception {
-        Path program = Files.writeString(folder.resolve("query"), "#!/bin/sh\nexec corosync-quorumtool -s\n");
+        Path program = Files.writeString(directory.resolve("query"), "#!/bin/sh\nexec corosync-quorumtool -s\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         configure("command = " + program + "\n");
         awaitLog("command runs corosync-quorum when it handles an event.");
@@ -138,13 +138,13 @@ class NotificationsIT {
 
     @Test
     void signalsNeedNoBusName() throws Exception {
-        Path socket = folder.resolve("bus");
-        Path policy = Files.writeString(folder.resolve("bus.conf"), BUS_POLICY.formatted(socket));
+        Path socket = directory.resolve("bus");
+        Path policy = Files.writeString(directory.resolve("bus.conf"), BUS_POLICY.formatted(socket));
         try (BackgroundRun bus = new BackgroundRun(
-                folder, List.of("dbus-daemon", "--nofork", "--print-address", "--config-file=" + policy))) {
+                directory, List.of("dbus-daemon", "--nofork", "--print-address", "--config-file=" + policy))) {
             bus.awaitText("unix:path=");
             try (BackgroundRun signals = new BackgroundRun(
-                    folder, List.of("dbus-monitor", "--address", "unix:path=" + socket, "interface=org.corosync"))) {
+                    directory, List.of("dbus-monitor", "--address", "unix:path=" + socket, "interface=org.corosync"))) {
                 signals.awaitText("NameAcquired");
                 configure("dbus = unix:path=" + socket + "\n");
                 signals.awaitText("member=QuorumStateChange");
@@ -154,7 +154,7 @@ class NotificationsIT {
     }
 
     private static BackgroundRun snmpManager(String user) throws IOException {
-        Path home = Files.createDirectory(folder.resolve(user));
+        Path home = Files.createDirectory(directory.resolve(user));
         Path settings = Files.writeString(
                 home.resolve("settings"),
                 "createUser %s SHA-256 first-password AES second-password%nauthUser log %s priv%n"
@@ -162,7 +162,7 @@ class NotificationsIT {
         String command =
                 "env SNMP_PERSISTENT_DIR=%s MIBS= /usr/sbin/snmptrapd -f -C -c %s -X -n -On -Lo udp:127.0.0.1:1620";
         return new BackgroundRun(
-                folder, List.of(command.formatted(home, settings).split(" ", -1)));
+                directory, List.of(command.formatted(home, settings).split(" ", -1)));
     }
 
     @Test
@@ -209,7 +209,7 @@ class NotificationsIT {
             awaitLog("Cannot deliver events to webhook: it responded with status 500.");
             assertEquals(
                     0,
-                    ProgramRun.of(folder, List.of("corosync-cmapctl", "totem.version"))
+                    ProgramRun.of(directory, List.of("corosync-cmapctl", "totem.version"))
                             .status());
             awaitLog("is now quorate) for webhook: it responded with status 500.");
             assertTrue(
@@ -220,7 +220,7 @@ class NotificationsIT {
         }
         awaitLog("Output of shop: ");
         assertFalse(node.log().contains(SECRET), node::log);
-        Path archive = folder.resolve("incident.zip");
+        Path archive = directory.resolve("incident.zip");
         node.shell("incident " + archive);
         try (ZipFile files = new ZipFile(archive.toFile())) {
             assertTrue(files.getEntry("node1/fdata").getSize() > 0);

@@ -75,7 +75,7 @@ class QuorumDeviceIT {
     }
 
     private static void await(int node, String... lines) throws InterruptedException {
-        Await.until("node " + node + " shows " + List.of(lines), NamespaceRing.PATIENCE, () -> {
+        Await.until("node " + node + " shows " + List.of(lines), NamespaceRing.TIMEOUT, () -> {
             String status = status(node);
             if (Stream.of(lines).allMatch(status::contains)) {
                 return true;

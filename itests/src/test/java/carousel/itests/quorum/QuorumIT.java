@@ -79,7 +79,7 @@ class QuorumIT {
 
     private static void awaitAgreement(String expectedVotes, String totalVotes, String quorum)
             throws InterruptedException {
-        Await.until("all count " + expectedVotes + ", " + totalVotes + ", " + quorum, NamespaceRing.PATIENCE, () -> {
+        Await.until("all count " + expectedVotes + ", " + totalVotes + ", " + quorum, NamespaceRing.TIMEOUT, () -> {
             String status = carouselStatus();
             boolean isWanted = status.contains("Highest expected: " + expectedVotes + "\n")
                     && status.contains("Total votes:      " + totalVotes + "\n")
@@ -125,10 +125,10 @@ class QuorumIT {
         awaitAgreement("3", "3", "2");
     }
 
-    private static void fails(String arguments, String sentence) throws IOException {
+    private static void fails(String arguments, String errorMessage) throws IOException {
         ShellConnection.Result refused = carousel("carousel:quorumtool " + arguments);
         assertEquals(1, refused.status());
-        assertEquals(sentence + "\n", refused.errors());
+        assertEquals(errorMessage + "\n", refused.errors());
     }
 
     @Test
@@ -155,22 +155,24 @@ class QuorumIT {
     @Order(4)
     void notifiesApplicationOfLostAndRegainedQuorum() throws Exception {
         ring.cluster().run("partition", "1,2", "3");
-        Await.until("node 3 stops", NamespaceRing.PATIENCE, () -> told().endsWith("stop [3]"));
+        Await.until("node 3 stops", NamespaceRing.TIMEOUT, () -> notifications().endsWith("stop [3]"));
         assertEquals(INQUORATE, carousel("carousel:quorumtool -s").status());
         assertTrue(
-                carouselStatus().contains("Quorum:           2 Activity blocked\nFlags:            "), QuorumIT::told);
+                carouselStatus().contains("Quorum:           2 Activity blocked\nFlags:            "),
+                QuorumIT::notifications);
         ring.awaitRing(1, 2);
         assertTrue(realStatus(1).contains("Quorate:          Yes"));
         ring.cluster().run("heal");
         ring.awaitRing(1, 2, 3);
-        Await.until("node 3 goes on", NamespaceRing.PATIENCE, () -> told().endsWith("go on [1, 2, 3]"));
+        Await.until(
+                "node 3 goes on", NamespaceRing.TIMEOUT, () -> notifications().endsWith("go on [1, 2, 3]"));
         awaitAgreement("3", "3", "2");
         String log = ring.log(3);
         assertTrue(log.contains("This node is within the non-primary component and will NOT provide any services."));
         assertTrue(log.contains("Members[3]: 1 2 3"));
     }
 
-    private static String told() {
+    private static String notifications() {
         try {
             return carousel("load:quorum").output().strip();
         } catch (IOException e) {
@@ -185,7 +187,7 @@ class QuorumIT {
         ring.awaitRing(2, 3);
         Await.until(
                 "nodes 2 and 3 agree",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> carouselStatus().contains("Total votes:      2\n")
                         && carouselStatus().equals(realStatus(2)));
         ring.start(1);
@@ -193,8 +195,7 @@ class QuorumIT {
         awaitAgreement("3", "3", "2");
         ring.kill(3);
         ring.awaitRing(1, 2);
-        Await.until(
-                "node 3 is gone", NamespaceRing.PATIENCE, () -> realStatus(1).contains("Total votes:      2\n"));
+        Await.until("node 3 is gone", NamespaceRing.TIMEOUT, () -> realStatus(1).contains("Total votes:      2\n"));
         ring.start(3);
         ring.awaitRing(1, 2, 3);
         awaitAgreement("3", "3", "2");
@@ -208,19 +209,19 @@ class QuorumIT {
                 carousel("carousel:cmapctl -s quorum.cancel_wait_for_all u8 1").status());
         Await.until(
                 "the key is 0 again",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> carousel("carousel:cmapctl -q -g quorum.cancel_wait_for_all")
                         .output()
                         .equals("0\n"));
         String line = "wait_for_all_status reset by user on node ";
         Await.until(
                 "all have heard of it",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> ring.log(1).contains(line + 3) && ring.log(3).contains(line + 3));
         real(1, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1");
         Await.until(
                 "node 3 has heard of it",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> ring.log(3).contains(line + 1));
     }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dcarousel.quorum.seed=7} begins with another seed; a failure names its own.
  */
 class QuorumReloadIT {
-    private static final int LIVES = Integer.getInteger("carousel.quorum.lives", 1);
+    private static final int SCENARIOS = Integer.getInteger("carousel.quorum.lives", 1);
     private static final int STEPS = Integer.getInteger("carousel.quorum.steps", 4);
     private static final long SEED = Long.getLong("carousel.quorum.seed", 1);
     private static final int NODES = 4;
@@ -62,19 +62,20 @@ class QuorumReloadIT {
     void votesMatchCorosyncAfterReloads() throws Exception {
         Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        int decidedByChance = 0;
-        for (long seed = SEED; seed < SEED + LIVES; seed++) {
+        int nondeterministic = 0;
+        for (long seed = SEED; seed < SEED + SCENARIOS; seed++) {
             script.clear();
             try {
                 live(new Random(seed));
-            } catch (ChanceDecided e) {
-                decidedByChance++;
+            } catch (NondeterministicOutcome e) {
+                nondeterministic++;
             } catch (AssertionError | CompletionException e) {
                 throw new AssertionError("seed " + seed + ":\n" + String.join("\n", script) + "\n" + e, e);
             }
         }
         assertTrue(
-                2 * decidedByChance <= LIVES + 1, decidedByChance + " lives of " + LIVES + " were cut short by chance");
+                2 * nondeterministic <= SCENARIOS + 1,
+                nondeterministic + " lives of " + SCENARIOS + " were cut short by chance");
     }
 
     private void live(Random random) throws IOException, InterruptedException {
@@ -85,7 +86,7 @@ class QuorumReloadIT {
         for (int step = 0; step < STEPS; step++) {
             int node = 1 + random.nextInt(NODES);
             if (node == gone) {
-                comeBack(node, random.nextInt(NODES), numbered(file.forStart()));
+                rejoin(node, random.nextInt(NODES), numbered(file.forStart()));
                 gone = 0;
                 continue;
             }
@@ -111,23 +112,24 @@ class QuorumReloadIT {
         return file.replaceFirst("provider:", "step: " + ++files + "\n\tprovider:");
     }
 
-    private static String brief(String file) {
+    private static String summary(String file) {
         return file.replaceAll("\\s+(step|provider|name|ring0_addr|model|host): \\S+", "")
                 .replaceAll("\\s+", " ");
     }
 
-    private void take(String what, TwinRings.Step step, Duration timers) throws IOException, InterruptedException {
-        script.add(what);
+    private void take(String description, TwinRings.Step step, Duration timers)
+            throws IOException, InterruptedException {
+        script.add(description);
         twins.take(step);
         if (!twins.awaitSame("quorum.step (str) = " + files, timers)) {
-            throw new ChanceDecided();
+            throw new NondeterministicOutcome();
         }
     }
 
     /** A step after which others see each other than before. */
-    private void regroup(String what, Regrouping step) throws IOException, InterruptedException {
+    private void regroup(String description, Regrouping step) throws IOException, InterruptedException {
         take(
-                what,
+                description,
                 ring -> {
                     step.take(ring);
                     return ring.rings();
@@ -136,7 +138,7 @@ class QuorumReloadIT {
     }
 
     /** What follows is different in each ring: this life is over. */
-    private static final class ChanceDecided extends RuntimeException {
+    private static final class NondeterministicOutcome extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
@@ -150,7 +152,7 @@ class QuorumReloadIT {
             twins = new TwinRings(directory, NODES, DAEMONS, file);
         }
         countsLastMen = RandomQuorumFile.countsLastMen(file);
-        regroup("start with " + brief(file), ring -> {
+        regroup("start with " + summary(file), ring -> {
             if (!isFirst) {
                 ring.restart(file);
             }
@@ -162,7 +164,7 @@ class QuorumReloadIT {
     }
 
     /** Those who run read the file, too: each start needs one that a start does not refuse. */
-    private void comeBack(int node, int choice, String file) throws IOException, InterruptedException {
+    private void rejoin(int node, int choice, String file) throws IOException, InterruptedException {
         reload(choice, file);
         countsLastMen |= RandomQuorumFile.countsLastMen(file);
         regroup("start " + node, ring -> ring.start(node));
@@ -183,14 +185,14 @@ class QuorumReloadIT {
      */
     private void reload(int choice, String file) throws IOException, InterruptedException {
         take(
-                "reload " + brief(file),
+                "reload " + summary(file),
                 ring -> {
                     ring.write(file);
-                    StringBuilder answers = new StringBuilder();
+                    StringBuilder responses = new StringBuilder();
                     for (List<Integer> members : ring.rings()) {
-                        answers.append(ring.run(members.get(choice % members.size()), "corosync-cfgtool -R"));
+                        responses.append(ring.run(members.get(choice % members.size()), "corosync-cfgtool -R"));
                     }
-                    return answers.toString();
+                    return responses.toString();
                 },
                 Duration.ZERO);
     }

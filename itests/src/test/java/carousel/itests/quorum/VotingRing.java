@@ -1,8 +1,8 @@
 package carousel.itests.quorum;
 
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeShell;
-import carousel.itests.fixture.RealCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +119,7 @@ public final class VotingRing {
                 .toList();
     }
 
-    private void cut(RealCluster cluster, List<List<Integer>> next) throws IOException, InterruptedException {
+    private void cut(CorosyncCluster cluster, List<List<Integer>> next) throws IOException, InterruptedException {
         parts = next;
         if (next.size() == 1) {
             cluster.run("heal");
@@ -176,10 +176,10 @@ public final class VotingRing {
     public Map<Integer, String> votes() throws IOException {
         Map<Integer, String> votes = new TreeMap<>();
         for (int id : running) {
-            String answer = run(id, "corosync-quorumtool -s; corosync-cmapctl runtime.votequorum. quorum.step");
+            String response = run(id, "corosync-quorumtool -s; corosync-cmapctl runtime.votequorum. quorum.step");
             votes.put(
                     id,
-                    answer.lines()
+                    response.lines()
                             .filter(line -> !line.startsWith("Date:") && !line.startsWith("Ring ID:"))
                             .collect(Collectors.joining("\n")));
         }

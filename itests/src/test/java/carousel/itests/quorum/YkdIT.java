@@ -28,24 +28,24 @@ class YkdIT {
     }
 
     /** The status of the tool is 2 where that side has no quorum, which is no failure here. */
-    private boolean realGoesOn(int id) throws IOException, InterruptedException {
+    private boolean daemonStaysQuorate(int id) throws IOException, InterruptedException {
         return ring.cluster()
                 .run("exec", Integer.toString(id), "sh", "-c", "corosync-quorumtool -s || test $? = 2")
                 .contains("Quorate:          Yes");
     }
 
-    private String told() throws IOException {
+    private String notifications() throws IOException {
         try (ShellConnection connection = new ShellConnection(ring.node(3).state())) {
             return connection.execute("load:quorum").output().strip();
         }
     }
 
     /** Until the Carousel node is told this, and a real one goes on or does not. */
-    private void await(String told, int realNode, boolean goesOn) throws InterruptedException {
+    private void await(String expected, int realNode, boolean staysQuorate) throws InterruptedException {
         Await.until(
-                "node 3 is told " + told + ", node " + realNode + (goesOn ? " goes on" : " stops"),
-                NamespaceRing.PATIENCE,
-                () -> told().endsWith(told) && realGoesOn(realNode) == goesOn);
+                "node 3 is told " + expected + ", node " + realNode + (staysQuorate ? " goes on" : " stops"),
+                NamespaceRing.TIMEOUT,
+                () -> notifications().endsWith(expected) && daemonStaysQuorate(realNode) == staysQuorate);
     }
 
     @Test

@@ -35,7 +35,7 @@ class DifferentSettingsIT {
     private static final Map<Integer, String> COMPRESSION_MODELS = Map.of(1, "zlib", 2, "lz4", 3, "bzip2");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
 
@@ -74,7 +74,7 @@ class DifferentSettingsIT {
     @Test
     void formsRingWithBothAddressFamiliesDifferentModelsAndInlineKey() throws Exception {
         ring = NamespaceRing.prepared(
-                folder,
+                directory,
                 1,
                 2,
                 DifferentSettingsIT::prepare,
@@ -91,7 +91,7 @@ class DifferentSettingsIT {
             peers.add(ring.join(id, "unlike", "unlike" + id));
         }
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.PATIENCE);
+            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
         }
         GroupTraffic traffic = GroupTraffic.begin(peers, 1, "64,1500,30000");
         for (int id = 2; id <= 3; id++) {
@@ -101,7 +101,7 @@ class DifferentSettingsIT {
             assertInUse(providers, "compression", COMPRESSION_MODELS.get(id));
         }
         traffic.awaitFlow();
-        traffic.finish(NamespaceRing.PATIENCE);
+        traffic.finish(NamespaceRing.TIMEOUT);
         traffic.assertSameEvents();
         for (int id = 1; id <= 3; id++) {
             for (String counter : List.of("tx_compressed_packets", "rx_compressed_packets", "rx_crypt_packets")) {
@@ -117,19 +117,19 @@ class DifferentSettingsIT {
 
     /** Checks that both links to both peers are up and that the IPv6 link is active. */
     private void awaitLinks(int id) throws InterruptedException {
-        Await.until("the links of node " + id + " are up", NamespaceRing.PATIENCE, () -> {
+        Await.until("the links of node " + id + " are up", NamespaceRing.TIMEOUT, () -> {
             String text = ring.node(id).shell("carousel:links");
             List<List<String>> links = text.lines()
                     .map(line -> Arrays.asList(line.strip().split("\\s+", -1)))
-                    .filter(words -> words.contains("connected"))
+                    .filter(arguments -> arguments.contains("connected"))
                     .toList();
             long old = links.stream()
-                    .filter(words ->
-                            words.get(5).startsWith("10.77.0.") && words.get(7).equals("no"))
+                    .filter(arguments -> arguments.get(5).startsWith("10.77.0.")
+                            && arguments.get(7).equals("no"))
                     .count();
             long other = links.stream()
-                    .filter(words ->
-                            words.get(5).contains("fd77:5:5:") && words.get(7).equals("yes"))
+                    .filter(arguments -> arguments.get(5).contains("fd77:5:5:")
+                            && arguments.get(7).equals("yes"))
                     .count();
             if (old != 2 || other != 2) {
                 throw new IllegalStateException(text);
@@ -150,19 +150,19 @@ class DifferentSettingsIT {
     }
 
     private long statistic(int id, String key) throws IOException, InterruptedException {
-        String words = "-m stats -g stats.knet." + key;
+        String arguments = "-m stats -g stats.knet." + key;
         List<String> tool = new ArrayList<>(List.of("exec", Integer.toString(id), "corosync-cmapctl"));
-        tool.addAll(Arrays.asList(words.split(" ", -1)));
-        String answer = ring.isReal(id)
+        tool.addAll(Arrays.asList(arguments.split(" ", -1)));
+        String response = ring.isReal(id)
                 ? ring.cluster().run(tool.toArray(String[]::new))
-                : ring.node(id).shell("carousel:cmapctl " + words);
-        return Long.parseLong(answer.strip().substring(answer.strip().lastIndexOf(' ') + 1));
+                : ring.node(id).shell("carousel:cmapctl " + arguments);
+        return Long.parseLong(response.strip().substring(response.strip().lastIndexOf(' ') + 1));
     }
 
     /** Both sides keep their configuration, and the node logs why it cannot join. */
     @Test
     void logsEncryptionMismatch() throws Exception {
-        ring = new NamespaceRing(folder, 1, 1, "--crypto", "aes256/sha256");
+        ring = new NamespaceRing(directory, 1, 1, "--crypto", "aes256/sha256");
         String sealed = Files.readString(ring.configuration(2));
         String clear = sealed.replaceAll("(?m)^\\s*crypto_.*\\n", "");
         assertEquals(0, ring.node(2).stop(), () -> ring.node(2).log());
@@ -179,10 +179,10 @@ class DifferentSettingsIT {
         awaitLog("host: 1 does not encrypt its packets, and this node does");
     }
 
-    private void awaitLog(String sentence) throws InterruptedException {
+    private void awaitLog(String errorMessage) throws InterruptedException {
         Await.until(
-                "node 2 says: " + sentence,
-                NamespaceRing.PATIENCE,
-                () -> ring.log(2).contains(sentence));
+                "node 2 says: " + errorMessage,
+                NamespaceRing.TIMEOUT,
+                () -> ring.log(2).contains(errorMessage));
     }
 }

@@ -30,7 +30,7 @@ class DuplicateNodeIdIT {
     private static final String LOST = "Failed to receive the leave message. failed: 3";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
 
@@ -39,7 +39,7 @@ class DuplicateNodeIdIT {
         Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         ring = new NamespaceRing(
-                folder,
+                directory,
                 1,
                 2,
                 "--token",
@@ -70,7 +70,7 @@ class DuplicateNodeIdIT {
 
     private static void awaitMembers(List<GroupPeer> peers) throws InterruptedException {
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.PATIENCE);
+            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
         }
     }
 
@@ -86,13 +86,13 @@ class DuplicateNodeIdIT {
         List<GroupPeer> peers = joinAll("apart");
         GroupTraffic traffic = GroupTraffic.begin(peers, 1, SIZES);
         String text = threeNodes().replace("name: node3", "name: node4").replace("10.77.0.3", "10.77.0.4");
-        NodeProcess second = ring.startStranger(4, Files.writeString(folder.resolve("apart.conf"), text));
-        second.awaitMembers(NamespaceRing.PATIENCE, 3);
+        NodeProcess second = ring.startUnlistedNode(4, Files.writeString(directory.resolve("apart.conf"), text));
+        second.awaitMembers(NamespaceRing.TIMEOUT, 3);
         traffic.awaitFlow();
-        second.awaitMembers(NamespaceRing.PATIENCE, 3);
+        second.awaitMembers(NamespaceRing.TIMEOUT, 3);
         assertEquals(0, second.stop(), second::log);
         traffic.awaitFlow();
-        traffic.finish(NamespaceRing.PATIENCE);
+        traffic.finish(NamespaceRing.TIMEOUT);
         traffic.assertSameEvents();
         assertEquals(
                 1 + traffic.total(),
@@ -109,15 +109,15 @@ class DuplicateNodeIdIT {
         for (int id = 1; id <= 2; id++) {
             in(id, "ip", "neigh", "replace", "10.77.0.3", "lladdr", hardware, "dev", "l0", "nud", "permanent");
         }
-        NodeProcess second =
-                ring.startStranger(4, Files.writeString(folder.resolve("taken.conf"), threeNodes()), "--node", "node3");
-        second.awaitMembers(NamespaceRing.PATIENCE, 1, 2, 3);
+        NodeProcess second = ring.startUnlistedNode(
+                4, Files.writeString(directory.resolve("taken.conf"), threeNodes()), "--node", "node3");
+        second.awaitMembers(NamespaceRing.TIMEOUT, 1, 2, 3);
         ring.awaitRing(3);
         for (int id = 1; id <= 2; id++) {
             int node = id;
             Await.until(
                     "node " + id + " tells of it",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> ring.log(node).contains(LOST));
         }
         assertEquals(0, second.stop(), second::log);
@@ -128,19 +128,19 @@ class DuplicateNodeIdIT {
         ring.awaitRing(1, 2, 3);
         awaitMembers(peers);
         GroupTraffic traffic = GroupTraffic.begin(peers, 2, SIZES);
-        traffic.finish(NamespaceRing.PATIENCE);
+        traffic.finish(NamespaceRing.TIMEOUT);
         MessageLog first = peers.get(0).messages();
         first.assertSameAs(peers.get(1).messages());
         first.assertSameAs(peers.get(2).messages());
         for (int id = 1; id <= 3; id++) {
-            assertFalse(ring.log(id).contains("Exception"), () -> "see the logs in " + folder);
+            assertFalse(ring.log(id).contains("Exception"), () -> "see the logs in " + directory);
         }
         assertFalse(second.log().contains("Exception"), second::log);
     }
 
     private static String in(int node, String... command) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of("exec", Integer.toString(node)));
-        words.addAll(List.of(command));
-        return ring.cluster().run(words.toArray(String[]::new));
+        List<String> arguments = new ArrayList<>(List.of("exec", Integer.toString(node)));
+        arguments.addAll(List.of(command));
+        return ring.cluster().run(arguments.toArray(String[]::new));
     }
 }

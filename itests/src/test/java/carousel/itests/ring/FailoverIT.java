@@ -50,7 +50,7 @@ class FailoverIT {
     private void awaitLog(int nodeId, String text) throws InterruptedException {
         Await.until(
                 "node " + nodeId + " logs: " + text,
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> ring.log(nodeId).contains(text));
     }
 
@@ -103,7 +103,7 @@ class FailoverIT {
         ring.awaitRing(2, 3);
         ring.awaitRing(1);
         sender.send(200, 2, "64");
-        sender.awaitCount(201, NamespaceRing.PATIENCE);
+        sender.awaitCount(201, NamespaceRing.TIMEOUT);
         assertTrue(ring.log(2).contains("token timed out (1650ms)"), ring.log(2));
         assertFalse(ring.log(1).contains("Received message"), ring.log(1));
     }

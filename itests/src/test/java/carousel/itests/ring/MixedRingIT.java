@@ -36,13 +36,13 @@ class MixedRingIT {
     /** One byte, a full Ethernet frame, several knet fragments, and a message that CPG fragments (services 2.1). */
     private static final String SIZES = "=1,=1500,=102400,=5242880";
 
-    private static final Duration GONE_PATIENCE = Duration.ofSeconds(8);
+    private static final Duration GONE_TIMEOUT = Duration.ofSeconds(8);
 
     private static final Pattern CPGTOOL_MEMBER = Pattern.compile("(?m)^\\s+(\\d+)\\s+(\\d+) \\(");
     private static final Pattern CAROUSEL_MEMBER = Pattern.compile("(?m)^ *(\\d+) +(\\d+) *$");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
     private final List<GroupPeer> peers = new ArrayList<>();
@@ -105,12 +105,12 @@ class MixedRingIT {
     }
 
     private void startAll(int real, int carousel, String... options) throws IOException, InterruptedException {
-        ring = new NamespaceRing(folder, real, carousel, options);
+        ring = new NamespaceRing(directory, real, carousel, options);
         for (int id = 1; id <= 3; id++) {
             peers.add(ring.join(id, GROUP, "peer" + id));
         }
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.PATIENCE);
+            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
         }
     }
 
@@ -130,9 +130,9 @@ class MixedRingIT {
     }
 
     private void awaitCounts(long first, long second, long third) throws InterruptedException {
-        peer(1).awaitCount(first, NamespaceRing.PATIENCE);
-        peer(2).awaitCount(second, NamespaceRing.PATIENCE);
-        peer(3).awaitCount(third, NamespaceRing.PATIENCE);
+        peer(1).awaitCount(first, NamespaceRing.TIMEOUT);
+        peer(2).awaitCount(second, NamespaceRing.TIMEOUT);
+        peer(3).awaitCount(third, NamespaceRing.TIMEOUT);
     }
 
     private void assertSameEvents(int members) throws IOException {
@@ -151,11 +151,11 @@ class MixedRingIT {
 
     /** Checks the members that each node reports through its own tool. */
     private void assertMembersEverywhere(int real, int carousel) throws IOException, InterruptedException {
-        List<String> told = peer(real).members().stream().sorted().toList();
+        List<String> reported = peer(real).members().stream().sorted().toList();
         String cpgtool = ring.cluster().run("exec", Integer.toString(real), "corosync-cpgtool");
-        assertEquals(told, members(CPGTOOL_MEMBER, cpgtool, 2, 1), cpgtool);
+        assertEquals(reported, members(CPGTOOL_MEMBER, cpgtool, 2, 1), cpgtool);
         String shell = ring.node(carousel).shell("carousel:cpg members " + GROUP);
-        assertEquals(told, members(CAROUSEL_MEMBER, shell, 1, 2), shell);
+        assertEquals(reported, members(CAROUSEL_MEMBER, shell, 1, 2), shell);
     }
 
     @ParameterizedTest
@@ -178,9 +178,9 @@ class MixedRingIT {
         String key = "-m stats -g stats.knet.handle." + counter;
         List<String> exec = new ArrayList<>(List.of("exec", "1", "corosync-cmapctl"));
         exec.addAll(List.of(key.split(" ", -1)));
-        for (String answer : List.of(
+        for (String response : List.of(
                 ring.cluster().run(exec.toArray(String[]::new)), ring.node(3).shell("carousel:cmapctl " + key))) {
-            assertEquals(some, !answer.strip().endsWith(" = 0"), answer);
+            assertEquals(some, !response.strip().endsWith(" = 0"), response);
         }
     }
 
@@ -208,14 +208,14 @@ class MixedRingIT {
     void detectsKilledDaemonBeforeTokenTimeout() throws Exception {
         startAll(2, 1, "--token", "8000"); // and 650 ms for the third node, then 10.4 s for the consensus
         ring.kill(2);
-        peer(1).awaitMembers(2, GONE_PATIENCE);
-        peer(3).awaitMembers(2, GONE_PATIENCE);
+        peer(1).awaitMembers(2, GONE_TIMEOUT);
+        peer(3).awaitMembers(2, GONE_TIMEOUT);
         peer(2).close();
         CompletableFuture<Void> sender = peer(1).sendInBackground(50, 1, "64,30000");
         peer(3).send(50, 2, "64,30000");
         sender.get(60, TimeUnit.SECONDS);
-        peer(1).awaitCount(100, NamespaceRing.PATIENCE);
-        peer(3).awaitCount(100, NamespaceRing.PATIENCE);
+        peer(1).awaitCount(100, NamespaceRing.TIMEOUT);
+        peer(3).awaitCount(100, NamespaceRing.TIMEOUT);
         MessageLog.events(peer(1).log(), 3).assertSameAs(MessageLog.events(peer(3).log(), 3));
     }
 
@@ -223,17 +223,17 @@ class MixedRingIT {
     private void dieAndReturn(int... victims) throws Exception {
         for (int victim : victims) {
             Integer[] others = Stream.of(1, 2, 3).filter(id -> id != victim).toArray(Integer[]::new);
-            CompletableFuture<Void> doomed = peer(victim).sendInBackground(100_000, 77 + victim, "1500");
+            CompletableFuture<Void> interruptedSend = peer(victim).sendInBackground(100_000, 77 + victim, "1500");
             long before = peer(others[0]).count();
             Await.until(
                     "node " + victim + " sends",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> peer(others[0]).count() > before);
             ring.kill(victim);
-            doomed.handle((done, problem) -> problem).get(60, TimeUnit.SECONDS);
+            interruptedSend.handle((done, problem) -> problem).get(60, TimeUnit.SECONDS);
             ring.awaitRing(others);
             for (int other : others) {
-                peer(other).awaitMembers(2, NamespaceRing.PATIENCE);
+                peer(other).awaitMembers(2, NamespaceRing.TIMEOUT);
             }
             // both have the same last message of the dead node, but one may have joined later
             peer(others[0]).messages().assertEndsLike(peer(others[1]).messages());
@@ -246,18 +246,18 @@ class MixedRingIT {
             GroupPeer back = ring.join(victim, GROUP, "back" + victim);
             peers.set(victim - 1, back);
             for (GroupPeer peer : peers) {
-                peer.awaitMembers(3, NamespaceRing.PATIENCE);
+                peer.awaitMembers(3, NamespaceRing.TIMEOUT);
             }
             assertMembersEverywhere(1, 3);
             sendFromAll(100, 100 + victim, "64,1500,30000");
             for (int i = 0; i < others.length; i++) {
-                peer(others[i]).awaitCount(atDeath[i] + 350, NamespaceRing.PATIENCE);
+                peer(others[i]).awaitCount(atDeath[i] + 350, NamespaceRing.TIMEOUT);
             }
-            back.awaitCount(300, NamespaceRing.PATIENCE);
+            back.awaitCount(300, NamespaceRing.TIMEOUT);
             MessageLog first = MessageLog.events(peer(others[0]).log(), 3);
             assertTrue(first.messages().stream().anyMatch(line -> line.startsWith("C 2 ") && line.endsWith("/3")));
             first.assertEndsLike(MessageLog.events(peer(others[1]).log(), 3));
-            back.messages().assertStretchOf(peer(others[0]).messages());
+            back.messages().assertContiguousPartOf(peer(others[0]).messages());
         }
     }
 
@@ -274,13 +274,13 @@ class MixedRingIT {
                 String.valueOf(problem).contains("changed between the fragments"),
                 () -> "joins met no message under way: " + problem);
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.PATIENCE);
+            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
         }
         sendFromAll(2, 1, "=5242880");
         for (GroupPeer peer : peers) {
             Await.until(
                     "the last messages have come to " + peer.log(),
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> lastMessages(peer) == 6);
         }
         assertSameEvents(3);
@@ -303,19 +303,20 @@ class MixedRingIT {
         int fourth = conf.indexOf("\tnode {\n\t\tname: node4");
         String other =
                 conf.substring(0, fourth).replace("name: node3", "name: node4").replace("10.77.0.3", "10.77.0.4");
-        NodeProcess second = ring.startStranger(4, Files.writeString(folder.resolve("second.conf"), other + "}\n"));
-        second.awaitMembers(NamespaceRing.PATIENCE, 3);
+        NodeProcess second =
+                ring.startUnlistedNode(4, Files.writeString(directory.resolve("second.conf"), other + "}\n"));
+        second.awaitMembers(NamespaceRing.TIMEOUT, 3);
         for (int id : new int[] {1, 2}) {
             Await.until(
                     "node " + id + " tells of the second node 3",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> ring.log(id).contains("rx: Packet rejected from 10.77.0.4:5405"));
         }
         sendFromAll(200, 1, "64,1500,30000");
         awaitCounts(600, 600, 600);
         assertSameEvents(3);
         assertEquals(601, MessageLog.events(peer(1).log(), 3).messages().size(), "no change of members or ring");
-        second.awaitMembers(NamespaceRing.PATIENCE, 3);
+        second.awaitMembers(NamespaceRing.TIMEOUT, 3);
         assertEquals(0, second.stop(), second::log);
     }
 

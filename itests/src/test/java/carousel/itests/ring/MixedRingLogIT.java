@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Alone
 class MixedRingLogIT {
     /** A link failure before this time would cause a ring change; see {@link ThreeNamespacesIT}. */
-    private static final Duration UNTIL_LINKS_ARE_SETTLED = Duration.ofSeconds(10);
+    private static final Duration LINK_SETTLING_TIME = Duration.ofSeconds(10);
 
     /** Used for events whose log lines are all compared. */
     private static final String NOTHING = "";
@@ -33,7 +33,7 @@ class MixedRingLogIT {
     private static final String BEST_LINK = ".*best link: .*";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
     private RingLog log;
@@ -45,7 +45,7 @@ class MixedRingLogIT {
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         // Adaptive failure detection logs additional lines, and reacts to a failed link before the daemon does.
         ring = new NamespaceRing(
-                folder,
+                directory,
                 2,
                 1,
                 "--links",
@@ -70,14 +70,14 @@ class MixedRingLogIT {
     @Test
     void logsSameLinesAsDaemon() throws Exception {
         long formedNanos = System.nanoTime();
-        awaitPathsSearched(1, 2, 3);
-        awaitPathsSearched(3, 1, 2);
+        awaitMtuDiscovery(1, 2, 3);
+        awaitMtuDiscovery(3, 1, 2);
         log = new RingLog(ring, 1, 3);
         linkIsCutAndHealed(1); // carries no traffic
         Await.until(
                 "the links are settled",
-                NamespaceRing.PATIENCE,
-                () -> System.nanoTime() - formedNanos > UNTIL_LINKS_ARE_SETTLED.toNanos());
+                NamespaceRing.TIMEOUT,
+                () -> System.nanoTime() - formedNanos > LINK_SETTLING_TIME.toNanos());
         linkIsCutAndHealed(0);
         nodeDiesAndReturns();
         ringIsCutAndHealed();
@@ -86,13 +86,13 @@ class MixedRingLogIT {
     }
 
     /** The last log line for a link that comes up for the first time. */
-    private void awaitPathsSearched(int node, int... others) throws InterruptedException {
+    private void awaitMtuDiscovery(int node, int... others) throws InterruptedException {
         for (int other : others) {
             for (int link = 0; link < 2; link++) {
                 String line = "PMTUD link change for host: " + other + " link: " + link + " from";
                 Await.until(
                         "node " + node + " logs: " + line,
-                        NamespaceRing.PATIENCE,
+                        NamespaceRing.TIMEOUT,
                         () -> ring.logFile(node).contains(line));
             }
         }
@@ -134,7 +134,7 @@ class MixedRingLogIT {
 
     private void assertNodeTwoJoined() throws Exception {
         // libknet may process a node before it has registered the node's first link
-        log.excuseFirst(".*has no active links");
+        log.allowOnFirstNode(".*has no active links");
         log.assertSame(
                 BEST_LINK,
                 "info    [KNET  ] rx: host: 2 link: 0 is up",

@@ -40,13 +40,13 @@ class ThreeNamespacesIT {
     private static final String FAILOVER_SIZES = SIZES + ",300000";
 
     /** A new link starts with ten times its timeout, and that factor falls by one each second (knet-wire 4.2). */
-    private static final Duration UNTIL_LINKS_ARE_SETTLED = Duration.ofSeconds(10);
+    private static final Duration LINK_SETTLING_TIME = Duration.ofSeconds(10);
 
     /** Allows for about 100 MB to three nodes on a busy machine, including one link timeout. */
-    private static final Duration UNTIL_LARGE_MESSAGES_ARE_THERE = Duration.ofMinutes(2);
+    private static final Duration LARGE_MESSAGES_TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
 
@@ -55,7 +55,7 @@ class ThreeNamespacesIT {
         Optional<String> missing = NamespaceRing.missing(0);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         // With 1000 ms, a link timeout plus one token retransmission would almost reach the token timeout.
-        ring = new NamespaceRing(folder, 0, 3, "--links", "2", "--token", "3000");
+        ring = new NamespaceRing(directory, 0, 3, "--links", "2", "--token", "3000");
     }
 
     @AfterAll
@@ -71,7 +71,7 @@ class ThreeNamespacesIT {
             peers.add(ring.join(id, group, group + id));
         }
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.PATIENCE);
+            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
         }
         return peers;
     }
@@ -94,7 +94,7 @@ class ThreeNamespacesIT {
 
     private static void awaitCounts(List<GroupPeer> peers, long messages) throws InterruptedException {
         for (GroupPeer peer : peers) {
-            peer.awaitCount(messages, NamespaceRing.PATIENCE);
+            peer.awaitCount(messages, NamespaceRing.TIMEOUT);
         }
     }
 
@@ -134,8 +134,8 @@ class ThreeNamespacesIT {
         long upNanos = System.nanoTime();
         Await.until(
                 "the links are settled",
-                NamespaceRing.PATIENCE,
-                () -> System.nanoTime() - upNanos > UNTIL_LINKS_ARE_SETTLED.toNanos());
+                NamespaceRing.TIMEOUT,
+                () -> System.nanoTime() - upNanos > LINK_SETTLING_TIME.toNanos());
         String before = ringId();
         for (int link = 0; link < 2; link++) {
             prefer(link);
@@ -147,7 +147,7 @@ class ThreeNamespacesIT {
             ring.cluster().run("heal");
             awaitLink(2, link, "connected");
             traffic.awaitFlow();
-            traffic.finish(UNTIL_LARGE_MESSAGES_ARE_THERE);
+            traffic.finish(LARGE_MESSAGES_TIMEOUT);
             assertSameEvents(peers.get(0), peers.get(1));
             assertSameEvents(peers.get(0), peers.get(2));
         }
@@ -175,16 +175,16 @@ class ThreeNamespacesIT {
 
     /** Waits until a node reports this state, activity and priority for its link to both peers. */
     private static void awaitLink(int node, int link, String state) throws InterruptedException {
-        Await.until("link " + link + " of node " + node + " is " + state, NamespaceRing.PATIENCE, () -> {
+        Await.until("link " + link + " of node " + node + " is " + state, NamespaceRing.TIMEOUT, () -> {
             String text = ring.node(node).shell("carousel:links");
-            long there = text.lines()
+            long matching = text.lines()
                     .map(line -> List.of(line.strip().split("\\s+")))
                     .filter(words -> words.size() > 8
                             && words.get(3).equals("udp")
                             && words.get(2).equals(Integer.toString(link))
                             && (String.join(" ", words.subList(6, 9)) + " ").startsWith(state + " "))
                     .count();
-            if (there != 2) {
+            if (matching != 2) {
                 throw new IllegalStateException(text);
             }
             return true;
@@ -202,12 +202,12 @@ class ThreeNamespacesIT {
         traffic.awaitFlow(Set.of(1, 2));
         traffic.awaitFlow(Set.of(3));
         long[] sent = {traffic.stop(1), traffic.stop(2), traffic.stop(3)};
-        peers.get(0).awaitMembers(2, NamespaceRing.PATIENCE);
-        peers.get(1).awaitMembers(2, NamespaceRing.PATIENCE);
-        peers.get(2).awaitMembers(1, NamespaceRing.PATIENCE);
+        peers.get(0).awaitMembers(2, NamespaceRing.TIMEOUT);
+        peers.get(1).awaitMembers(2, NamespaceRing.TIMEOUT);
+        peers.get(2).awaitMembers(1, NamespaceRing.TIMEOUT);
         for (int node = 1; node <= 3; node++) {
             int receiver = node;
-            Await.until("node " + node + " has all of its side", NamespaceRing.PATIENCE, () -> {
+            Await.until("node " + node + " has all of its side", NamespaceRing.TIMEOUT, () -> {
                 Map<Integer, Long> messages = traffic.messagesAt(receiver);
                 for (int sender = 1; sender <= 3; sender++) {
                     if (side(sender) == side(receiver) && messages.get(sender) != sent[sender - 1]) {
@@ -223,13 +223,13 @@ class ThreeNamespacesIT {
         ring.cluster().run("heal");
         ring.awaitRing(1, 2, 3);
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.PATIENCE);
+            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
         }
         awaitSent(sendFromAll(peers, 200, 6));
         for (GroupPeer peer : peers) {
             Await.until(
                     "all is delivered",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> afterMerge(peer).size() == 1 + 600);
         }
         assertSameEvents(peers.get(0), peers.get(1));
@@ -245,9 +245,9 @@ class ThreeNamespacesIT {
         return node / 3;
     }
 
-    private static long changes(GroupPeer peer, String who, String why) throws IOException {
+    private static long changes(GroupPeer peer, String member, String reason) throws IOException {
         return Files.readAllLines(peer.log()).stream()
-                .filter(line -> line.startsWith("C ") && line.contains(" " + who) && line.endsWith(why))
+                .filter(line -> line.startsWith("C ") && line.contains(" " + member) && line.endsWith(reason))
                 .count();
     }
 
@@ -270,7 +270,7 @@ class ThreeNamespacesIT {
         ring.awaitRing(1, 2);
         traffic.awaitFlow(Set.of(1, 2));
         long[] sent = {traffic.stop(1), traffic.stop(2)};
-        Await.until("1 and 2 have the same, with all of their own", NamespaceRing.PATIENCE, () -> {
+        Await.until("1 and 2 have the same, with all of their own", NamespaceRing.TIMEOUT, () -> {
             Map<Integer, Long> messages = traffic.messagesAt(1);
             return messages.equals(traffic.messagesAt(2)) && messages.get(1) == sent[0] && messages.get(2) == sent[1];
         });
@@ -278,13 +278,13 @@ class ThreeNamespacesIT {
         ring.start(3);
         ring.awaitRing(1, 2, 3);
         GroupPeer back = ring.join(3, "death", "death3back");
-        back.awaitMembers(3, NamespaceRing.PATIENCE);
+        back.awaitMembers(3, NamespaceRing.TIMEOUT);
         long before = peers.get(0).count();
         awaitSent(sendFromAll(List.of(peers.get(0), peers.get(1), back), 200, 9));
-        peers.get(0).awaitCount(before + 600, NamespaceRing.PATIENCE);
-        peers.get(1).awaitCount(before + 600, NamespaceRing.PATIENCE);
-        back.awaitCount(600, NamespaceRing.PATIENCE);
-        back.messages().assertStretchOf(peers.get(0).messages());
+        peers.get(0).awaitCount(before + 600, NamespaceRing.TIMEOUT);
+        peers.get(1).awaitCount(before + 600, NamespaceRing.TIMEOUT);
+        back.awaitCount(600, NamespaceRing.TIMEOUT);
+        back.messages().assertContiguousPartOf(peers.get(0).messages());
     }
 
     /**
@@ -302,14 +302,14 @@ class ThreeNamespacesIT {
         awaitSent(sendFromAll(quick.subList(0, 2), 300, 11));
         flood.get(60, TimeUnit.SECONDS);
         awaitCounts(quick, 600);
-        peers.get(0).awaitMembers(2, NamespaceRing.PATIENCE);
-        peers.get(0).awaitCount(640, NamespaceRing.PATIENCE);
+        peers.get(0).awaitMembers(2, NamespaceRing.TIMEOUT);
+        peers.get(0).awaitCount(640, NamespaceRing.TIMEOUT);
         ring.node(3).shell("load:resume slow");
-        Await.until("the slow one is told why", NamespaceRing.PATIENCE, () -> {
+        Await.until("the slow one is told why", NamespaceRing.TIMEOUT, () -> {
             peers.get(2).count();
             return Files.readAllLines(peers.get(2).log()).stream().anyMatch(line -> line.startsWith("E "));
         });
-        assertFalse(ring.log(3).contains("OutOfMemoryError"), () -> "see the log of node 3 in " + folder);
+        assertFalse(ring.log(3).contains("OutOfMemoryError"), () -> "see the log of node 3 in " + directory);
         assertEquals(before, ringId());
         awaitSent(sendFromAll(quick, 50, 12));
         awaitCounts(quick, 750);
@@ -336,10 +336,10 @@ class ThreeNamespacesIT {
                     except OSError: pass
                 """);
         traffic.awaitFlow();
-        traffic.finish(NamespaceRing.PATIENCE);
+        traffic.finish(NamespaceRing.TIMEOUT);
         assertSameEvents(peers.get(0), peers.get(1));
         assertSameEvents(peers.get(0), peers.get(2));
         assertEquals(before, ringId());
-        assertFalse(ring.log(1).contains("Exception"), () -> "see the log of node 1 in " + folder);
+        assertFalse(ring.log(1).contains("Exception"), () -> "see the log of node 1 in " + directory);
     }
 }

@@ -31,7 +31,7 @@ class ThreeNodesIT {
     private static final Duration RING = Duration.ofSeconds(30);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
@@ -67,7 +67,8 @@ class ThreeNodesIT {
                     .formatted(id, id, id));
         }
         nodelist.append("}\n");
-        Path configuration = Files.writeString(folder.resolve("corosync.conf"), """
+        Path configuration =
+                Files.writeString(directory.resolve("corosync.conf"), """
                 system {
                   sched_rr: no
                 }
@@ -86,7 +87,7 @@ class ThreeNodesIT {
         for (int id = 1; id <= 3; id++) {
             nodes.add(new NodeProcess(
                     DISTRIBUTION,
-                    folder.resolve("node" + id),
+                    directory.resolve("node" + id),
                     List.of(),
                     "-c",
                     configuration.toString(),
@@ -100,7 +101,7 @@ class ThreeNodesIT {
     }
 
     private Path log(int node, String name) {
-        return folder.resolve("node" + node + "." + name);
+        return directory.resolve("node" + node + "." + name);
     }
 
     private CompletableFuture<String> sendInBackground(int node, int count, String sizes) {
@@ -155,7 +156,7 @@ class ThreeNodesIT {
         Await.until("nodes 1 and 2 have the same", RING, () -> count(1) == count(2));
         first = MessageLog.read(log(1, "first"));
         first.assertSameAs(MessageLog.read(log(2, "first")));
-        MessageLog.read(log(3, "second")).assertStretchOf(first);
+        MessageLog.read(log(3, "second")).assertContiguousPartOf(first);
         for (NodeProcess node : nodes) {
             assertEquals(0, node.stop(), node::log);
         }

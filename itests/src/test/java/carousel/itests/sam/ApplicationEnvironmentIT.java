@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
-import carousel.itests.fixture.LoneNode;
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.SingleNodeCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class ApplicationEnvironmentIT {
                 new ProcessBuilder("sh", "-c", create, directory.toString())
                         .start()
                         .waitFor());
-        LoneNode.configure(directory, """
+        SingleNodeCluster.configure(directory, """
                 sam {
                 	application {
                 		name: app

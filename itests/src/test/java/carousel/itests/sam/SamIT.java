@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Essential;
-import carousel.itests.fixture.LoneNode;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.SingleNodeCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,11 +63,11 @@ class SamIT {
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        node = LoneNode.start(directory, section(APPLICATIONS));
+        node = SingleNodeCluster.start(directory, section(APPLICATIONS));
     }
 
     private void configure(String applications) throws IOException {
-        LoneNode.configure(directory, section(applications));
+        SingleNodeCluster.configure(directory, section(applications));
     }
 
     private static String section(String applications) {

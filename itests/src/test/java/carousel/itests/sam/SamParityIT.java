@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Clients;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class SamParityIT {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        Optional<String> missing = NamespaceRing.missing(1).or(RealCluster::missingLibraries);
+        Optional<String> missing = NamespaceRing.missing(1).or(CorosyncCluster::missingLibraries);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         ring = new NamespaceRing(directory, 1, 1, "--token", "3000", "--sched-rr", "no");
         clients = new Clients(ring, directory);
@@ -90,9 +90,9 @@ class SamParityIT {
     @AfterEach
     void removeApplication() throws IOException, InterruptedException {
         configure("");
-        Await.untilHolds(
+        Await.untilAsserted(
                 "the application is gone",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> assertEquals("There are no applications.", ring.node(NODE).shell("carousel:sam")));
     }
 
@@ -115,17 +115,17 @@ class SamParityIT {
     }
 
     /** Runs an application. */
-    private interface Scene {
+    private interface Scenario {
         void play(BackgroundRun tracker) throws Exception;
     }
 
     /** Returns the key changes that a Corosync client sees until the application has exited. */
-    private static List<String> watch(int node, Scene scene) throws Exception {
+    private static List<String> watch(int node, Scenario scenario) throws Exception {
         try (BackgroundRun tracker =
                 clients.begin(node, "stdbuf", "-oL", "corosync-cmapctl", "-T", "resources.process.")) {
             tracker.awaitText("to finish");
-            scene.play(tracker);
-            Await.until("the application has ended", NamespaceRing.PATIENCE, () -> {
+            scenario.play(tracker);
+            Await.until("the application has ended", NamespaceRing.TIMEOUT, () -> {
                 List<String> events = events(tracker.output());
                 String last = events.isEmpty() ? "" : events.get(events.size() - 1);
                 if (!last.startsWith("delete state") && !last.equals("modify state failed")) {
@@ -207,7 +207,7 @@ class SamParityIT {
     }
 
     private static void awaitLast(BackgroundRun tracker, String event) throws InterruptedException {
-        Await.untilHolds(event, NamespaceRing.PATIENCE, () -> {
+        Await.untilAsserted(event, NamespaceRing.TIMEOUT, () -> {
             List<String> events = events(tracker.output());
             assertEquals(event, events.isEmpty() ? "" : events.get(events.size() - 1));
         });

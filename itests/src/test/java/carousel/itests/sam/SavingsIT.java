@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
-import carousel.itests.fixture.LoneNode;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
+import carousel.itests.fixture.SingleNodeCluster;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,9 +49,9 @@ class SavingsIT {
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        Optional<String> missing = RealCluster.missingLibraries();
+        Optional<String> missing = CorosyncCluster.missingLibraries();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        node = LoneNode.start(directory, "");
+        node = SingleNodeCluster.start(directory, "");
         Path client = node.state().resolve("sam/.carousel-sam-client.jar");
         String classPath = Stream.of(
                         directory.resolve("home/samples/savings.jar"),
@@ -70,7 +70,7 @@ class SavingsIT {
                         Path.of(System.getProperty("native.dir"), "SavingsPeer.java")
                                 .toString()));
         assertEquals(new ProgramRun(0, "", ""), compiled);
-        LoneNode.configure(
+        SingleNodeCluster.configure(
                 directory,
                 members()
                         .mapToObj(number ->
@@ -104,17 +104,17 @@ class SavingsIT {
     private void awaitAccount(int instances, int restarted) throws InterruptedException {
         String account = " synchronised=true members=%d operations=%d balance=%d"
                 .formatted(MEMBERS, OPERATIONS * instances, PENNIES * instances);
-        Await.untilHolds(
+        Await.untilAsserted(
                 "all members know of " + instances + " instances",
                 TIMEOUT,
                 () -> assertEquals(
                         members()
                                 .mapToObj(number -> "instance=" + (number == restarted ? 2 : 1) + account)
                                 .toList(),
-                        members().mapToObj(this::lastWord).toList()));
+                        members().mapToObj(this::lastOutputLine).toList()));
     }
 
-    private String lastWord(int member) {
+    private String lastOutputLine(int member) {
         try (Stream<String> lines = Files.lines(node.state().resolve("sam/member" + member + "/output.log"))) {
             return lines.reduce("", (before, line) -> line);
         } catch (IOException e) {

@@ -60,7 +60,7 @@ class ManySatellitesIT {
     /** What {@code carousel:satellites} says on each parent, once all say the same. */
     private static String awaitOneList(int... parents) throws InterruptedException {
         List<String> lists = new ArrayList<>();
-        Await.untilHolds("all parents have one list", SatelliteCrowd.PATIENCE, () -> {
+        Await.untilAsserted("all parents have one list", SatelliteCrowd.TIMEOUT, () -> {
             lists.clear();
             for (int parent : parents) {
                 lists.add(SatelliteCrowd.command(crowd.cluster.node(parent)));
@@ -92,7 +92,7 @@ class ManySatellitesIT {
         }
         crowd.awaitMessages(40);
         assertEquals(40, crowd.common(40).size());
-        assertTrue(crowd.notes(2).messages().contains("1005 from outside"));
+        assertTrue(crowd.eventLog(2).messages().contains("1005 from outside"));
     }
 
     /** Who leaves in order, who is cut off, and who comes again: the others are told, the ring stays. */
@@ -100,24 +100,24 @@ class ManySatellitesIT {
     @Order(3)
     void reportsReasonsForJoinsAndLeaves() throws Exception {
         RingId before = ring();
-        TestSatellite tidy = crowd.satellite(FIRST);
+        TestSatellite leaving = crowd.satellite(FIRST);
         TestSatellite killed = crowd.satellite(FIRST + 1);
-        tidy.stop();
+        leaving.stop();
         killed.kill();
         crowd.forget(FIRST);
         crowd.forget(FIRST + 1);
         crowd.awaitMembers(ALL - 2);
-        assertEquals(List.of("JOIN", "PROCDOWN"), crowd.notes(1).reasons(FIRST));
-        assertEquals(List.of("JOIN", "NODEDOWN"), crowd.notes(1).reasons(FIRST + 1));
+        assertEquals(List.of("JOIN", "PROCDOWN"), crowd.eventLog(1).reasons(FIRST));
+        assertEquals(List.of("JOIN", "NODEDOWN"), crowd.eventLog(1).reasons(FIRST + 1));
         long begin = System.nanoTime();
-        tidy.start();
+        leaving.start();
         killed.start();
         crowd.cluster.awaitSatellites();
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-        crowd.join(FIRST, tidy.cpg());
+        crowd.join(FIRST, leaving.cpg());
         crowd.join(FIRST + 1, killed.cpg());
         crowd.awaitMembers(ALL);
-        assertEquals(List.of("JOIN", "PROCDOWN", "JOIN"), crowd.notes(1).reasons(FIRST));
+        assertEquals(List.of("JOIN", "PROCDOWN", "JOIN"), crowd.eventLog(1).reasons(FIRST));
         assertTrue(millis < 5000, "parents call each second, and it took " + millis + " ms");
         assertEquals(before, ring());
         assertRingOfThree();
@@ -130,9 +130,9 @@ class ManySatellitesIT {
         TestSatellite moved = crowd.satellite(FIRST + 10);
         int next = moved.parent() % 3 + 1;
         SatelliteCrowd.command(crowd.cluster.node(1), "move", "" + moved.id(), "" + next);
-        Await.until("it is moved", SatelliteCrowd.PATIENCE, () -> moved.parent() == next);
+        Await.until("it is moved", SatelliteCrowd.TIMEOUT, () -> moved.parent() == next);
         crowd.awaitMembers(ALL);
-        assertEquals(List.of("JOIN", "LEAVE", "JOIN"), crowd.notes(1).reasons(moved.id()));
+        assertEquals(List.of("JOIN", "LEAVE", "JOIN"), crowd.eventLog(1).reasons(moved.id()));
         crowd.send(moved.id(), "moved");
         crowd.awaitLast(moved.id() + " moved");
     }
@@ -163,7 +163,7 @@ class ManySatellitesIT {
         }
         Await.until(
                 "node 3 is a parent again",
-                SatelliteCrowd.PATIENCE,
+                SatelliteCrowd.TIMEOUT,
                 () -> SatelliteCrowd.command(crowd.cluster.node(1), "spread").equals("request sent to the parents")
                         && crowd.held().containsKey(3));
         crowd.awaitSpread(1, 2, 3);
@@ -179,7 +179,7 @@ class ManySatellitesIT {
                 .filter(satellite -> satellite.parent() == 3)
                 .toList();
         RingId before = ring();
-        int changes = crowd.notes(1).reasons(orphans.get(0).id()).size();
+        int changes = crowd.eventLog(1).reasons(orphans.get(0).id()).size();
         crowd.cluster.kill(3);
         crowd.forget(3);
         crowd.cluster.awaitMembership(1, 2);
@@ -189,10 +189,10 @@ class ManySatellitesIT {
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
         assertNotEquals(before, ring());
         for (TestSatellite orphan : orphans) {
-            List<String> reasons = crowd.notes(1).reasons(orphan.id());
+            List<String> reasons = crowd.eventLog(1).reasons(orphan.id());
             assertEquals("JOIN", reasons.get(reasons.size() - 1));
         }
-        assertEquals(changes + 2, crowd.notes(1).reasons(orphans.get(0).id()).size());
+        assertEquals(changes + 2, crowd.eventLog(1).reasons(orphans.get(0).id()).size());
         crowd.send(orphans.get(0).id(), "still here");
         crowd.awaitLast(orphans.get(0).id() + " still here");
         assertTrue(millis < 20_000, "they were taken after " + millis + " ms");

@@ -3,10 +3,10 @@ package carousel.itests.satellite;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.IOException;
@@ -22,8 +22,8 @@ class SatelliteAmongDaemonsIT {
     @TempDir
     static Path directory;
 
-    private static String groups(NamespaceRing ring, int place) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(ring.cluster().inside(place));
+    private static String groups(NamespaceRing ring, int slot) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(ring.cluster().inside(slot));
         command.addAll(List.of("corosync-cpgtool", "-e"));
         return ProgramRun.of(directory, command).output();
     }
@@ -41,20 +41,20 @@ class SatelliteAmongDaemonsIT {
             satellite = new NodeProcess(
                     Path.of(System.getProperty("satellite.dir")),
                     directory.resolve("satellite"),
-                    ring.cluster().inside(SatelliteIT.PLACE),
+                    ring.cluster().inside(SatelliteIT.SATELLITE_SLOT),
                     "-c",
                     "/etc/corosync/corosync.conf");
-            Path program = RealCluster.buildPeer(directory);
-            for (int place : new int[] {1, 2, SatelliteIT.PLACE}) {
-                peers.add(new CpgPeer(ring.cluster(), place, program, "g", directory.resolve("peer" + place + ".log")));
+            Path program = CorosyncCluster.buildPeer(directory);
+            for (int slot : new int[] {1, 2, SatelliteIT.SATELLITE_SLOT}) {
+                peers.add(new CpgPeer(ring.cluster(), slot, program, "g", directory.resolve("peer" + slot + ".log")));
             }
             for (GroupPeer peer : peers) {
-                peer.awaitMembers(3, NamespaceRing.PATIENCE);
+                peer.awaitMembers(3, NamespaceRing.TIMEOUT);
             }
             peers.get(2).send(50, 1, "1500,=70000");
             peers.get(1).send(50, 2, "1500,=70000");
             for (GroupPeer peer : peers) {
-                peer.awaitCount(100, NamespaceRing.PATIENCE);
+                peer.awaitCount(100, NamespaceRing.TIMEOUT);
                 peer.messages().assertSameAs(peers.get(0).messages());
             }
             for (int daemon = 1; daemon <= 2; daemon++) {

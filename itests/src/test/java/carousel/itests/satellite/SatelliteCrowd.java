@@ -27,7 +27,7 @@ import org.osgi.framework.BundleContext;
 
 /** Three parents and many satellites in this JVM, with a member of one group on each. */
 final class SatelliteCrowd implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String COMMAND = "carousel.service.satellite.internal.SatellitesCommand";
 
     final TestCluster cluster;
@@ -39,7 +39,7 @@ final class SatelliteCrowd implements AutoCloseable {
                 .satellites(satellites)
                 .tokenMillis(5000) // hundreds that begin at once hold up everything in this JVM
                 .distribution(Path.of(System.getProperty("full.dir")))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .start();
         cluster.awaitRing();
         cluster.awaitSatellites();
@@ -64,19 +64,19 @@ final class SatelliteCrowd implements AutoCloseable {
         awaitMembers(notes.size());
     }
 
-    GroupEventLog notes(int id) {
+    GroupEventLog eventLog(int id) {
         return notes.get(id);
     }
 
     void send(int id, String text) throws ExecutionException, InterruptedException, TimeoutException {
         sessions.get(id)
                 .multicast(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Waits until all who are left see so many members. */
     void awaitMembers(int count) throws InterruptedException {
-        Await.untilHolds(count + " members", PATIENCE, () -> {
+        Await.untilAsserted(count + " members", TIMEOUT, () -> {
             Map<Integer, Integer> seen = new TreeMap<>();
             notes.values().forEach(listener -> seen.merge(listener.members(), 1, Integer::sum));
             if (!seen.keySet().equals(Set.of(count))) {
@@ -95,7 +95,7 @@ final class SatelliteCrowd implements AutoCloseable {
     void awaitMessages(int count) throws InterruptedException {
         Await.until(
                 "all have " + count + " messages",
-                PATIENCE,
+                TIMEOUT,
                 () -> notes.values().stream()
                         .allMatch(listener -> listener.messages().size() >= count));
     }
@@ -104,7 +104,7 @@ final class SatelliteCrowd implements AutoCloseable {
     void awaitLast(String message) throws InterruptedException {
         Await.until(
                 "all have " + message,
-                PATIENCE,
+                TIMEOUT,
                 () -> notes.values().stream().allMatch(listener -> {
                     List<String> messages = listener.messages();
                     return !messages.isEmpty()
@@ -134,18 +134,18 @@ final class SatelliteCrowd implements AutoCloseable {
 
     /** Waits until each of these parents has as many satellites as any other, or one more. */
     void awaitSpread(Integer... parents) throws InterruptedException {
-        Await.untilHolds("satellites are spread over " + Arrays.toString(parents), PATIENCE, () -> {
+        Await.untilAsserted("satellites are spread over " + Arrays.toString(parents), TIMEOUT, () -> {
             Map<Integer, Integer> held = held();
-            int most = held.values().stream().mapToInt(count -> count).max().orElse(0);
+            int max = held.values().stream().mapToInt(count -> count).max().orElse(0);
             int fewest = held.values().stream().mapToInt(count -> count).min().orElse(0);
-            if (!held.keySet().equals(Set.of(parents)) || most - fewest > 1) {
+            if (!held.keySet().equals(Set.of(parents)) || max - fewest > 1) {
                 throw new AssertionError(held.toString());
             }
         });
     }
 
     /** {@code carousel:satellites} on a node. */
-    static String command(TestNode node, String... words) throws ReflectiveOperationException {
+    static String command(TestNode node, String... arguments) throws ReflectiveOperationException {
         BundleContext context = node.context();
         Object command = Arrays.stream(context.getBundles())
                 .filter(bundle -> bundle.getSymbolicName().equals("carousel.service.satellite"))
@@ -155,7 +155,7 @@ final class SatelliteCrowd implements AutoCloseable {
                 .findFirst()
                 .orElseThrow();
         return (String)
-                command.getClass().getMethod("satellites", String[].class).invoke(command, (Object) words);
+                command.getClass().getMethod("satellites", String[].class).invoke(command, (Object) arguments);
     }
 
     @Override

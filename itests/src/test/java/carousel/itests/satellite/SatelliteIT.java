@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.clients.PacemakerIT;
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeMemory;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.IOException;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real daemon (1) and two parents (2 and 3) in a ring, and a satellite outside of it (1001, in the place of node 4). */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SatelliteIT {
-    static final int PLACE = 4;
+    static final int SATELLITE_SLOT = 4;
     static final int ID = 1001;
 
     @TempDir
@@ -63,7 +63,7 @@ class SatelliteIT {
         satellite = new NodeProcess(
                 Path.of(System.getProperty("satellite.dir")),
                 directory.resolve("satellite"),
-                ring.cluster().inside(PLACE),
+                ring.cluster().inside(SATELLITE_SLOT),
                 "-c",
                 "/etc/corosync/corosync.conf");
         awaitParent("\\d");
@@ -79,7 +79,7 @@ class SatelliteIT {
         if (id == 1) {
             rewrite(
                     made,
-                    PLACE,
+                    SATELLITE_SLOT,
                     "nodelist \\{.*",
                     "nodelist {\n\tnode {\n\t\tname: edge\n\t\tnodeid: " + ID
                             + "\n\t\tring0_addr: 10.77.0.4\n\t}\n}\n");
@@ -107,20 +107,20 @@ class SatelliteIT {
         }
     }
 
-    private static String tool(int place, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(ring.cluster().inside(place));
-        command.addAll(List.of(words));
+    private static String tool(int slot, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(ring.cluster().inside(slot));
+        command.addAll(List.of(arguments));
         ProgramRun run = ProgramRun.of(directory, command);
         assertEquals(0, run.status(), () -> command + ": " + run);
         return run.output();
     }
 
     private static void awaitParent(String pattern) throws InterruptedException {
-        Await.until("the parent is " + pattern, NamespaceRing.PATIENCE, () -> {
-            String told = tool(PLACE, "corosync-cmapctl", "-g", "runtime.satellite.parent");
-            if (!told.strip().matches("runtime.satellite.parent \\(u32\\) = [1-9]")
-                    || !told.strip().matches(".* " + pattern)) {
-                throw new IllegalStateException(told);
+        Await.until("the parent is " + pattern, NamespaceRing.TIMEOUT, () -> {
+            String parentKey = tool(SATELLITE_SLOT, "corosync-cmapctl", "-g", "runtime.satellite.parent");
+            if (!parentKey.strip().matches("runtime.satellite.parent \\(u32\\) = [1-9]")
+                    || !parentKey.strip().matches(".* " + pattern)) {
+                throw new IllegalStateException(parentKey);
             }
             return true;
         });
@@ -130,14 +130,14 @@ class SatelliteIT {
     @Test
     @Order(1)
     void cClientsExchangeGroupMessages() throws Exception {
-        Path program = RealCluster.buildPeer(directory);
+        Path program = CorosyncCluster.buildPeer(directory);
         inRing = new CpgPeer(ring.cluster(), 1, program, "g", directory.resolve("ring.log"));
-        outside = new CpgPeer(ring.cluster(), PLACE, program, "g", directory.resolve("outside.log"));
-        inRing.awaitMembers(2, NamespaceRing.PATIENCE);
+        outside = new CpgPeer(ring.cluster(), SATELLITE_SLOT, program, "g", directory.resolve("outside.log"));
+        inRing.awaitMembers(2, NamespaceRing.TIMEOUT);
         outside.send(50, 1, "1500,=70000");
         inRing.send(50, 2, "1500,=70000");
-        inRing.awaitCount(100, NamespaceRing.PATIENCE);
-        outside.awaitCount(100, NamespaceRing.PATIENCE);
+        inRing.awaitCount(100, NamespaceRing.TIMEOUT);
+        outside.awaitCount(100, NamespaceRing.TIMEOUT);
         assertEquals(messages("ring.log"), messages("outside.log"));
         assertTrue(messages("ring.log").stream().anyMatch(line -> line.startsWith("M " + ID + " ")));
         assertTrue(tool(1, "corosync-cpgtool", "-e").matches("(?s).*\\s" + ID + " \\(.*"));
@@ -155,14 +155,14 @@ class SatelliteIT {
     @Order(2)
     void ringDoesNotCountTheSatellite() throws Exception {
         assertFalse(tool(1, "corosync-quorumtool", "-l").contains("" + ID));
-        String there = tool(PLACE, "corosync-quorumtool", "-s");
-        assertTrue(there.contains("Quorate:          Yes"), there);
-        assertTrue(there.contains("Node ID:          " + ID), there);
-        assertTrue(there.contains("         3          1 node3"), there);
+        String satelliteOutput = tool(SATELLITE_SLOT, "corosync-quorumtool", "-s");
+        assertTrue(satelliteOutput.contains("Quorate:          Yes"), satelliteOutput);
+        assertTrue(satelliteOutput.contains("Node ID:          " + ID), satelliteOutput);
+        assertTrue(satelliteOutput.contains("         3          1 node3"), satelliteOutput);
     }
 
     private static int parent() throws IOException, InterruptedException {
-        return Integer.parseInt(tool(PLACE, "corosync-cmapctl", "-g", "runtime.satellite.parent")
+        return Integer.parseInt(tool(SATELLITE_SLOT, "corosync-cmapctl", "-g", "runtime.satellite.parent")
                 .replaceAll(".* ", "")
                 .strip());
     }
@@ -170,44 +170,45 @@ class SatelliteIT {
     @Test
     @Order(3)
     void showsCmapOfParent() throws Exception {
-        tool(PLACE, "corosync-cmapctl", "-s", "user.key", "str", "hello");
+        tool(SATELLITE_SLOT, "corosync-cmapctl", "-s", "user.key", "str", "hello");
         assertEquals("user.key (str) = hello\n", tool(parent(), "corosync-cmapctl", "-g", "user.key"));
         tool(parent(), "corosync-cmapctl", "-s", "user.answer", "u32", "42");
-        assertEquals("user.answer (u32) = 42\n", tool(PLACE, "corosync-cmapctl", "-g", "user.answer"));
+        assertEquals("user.answer (u32) = 42\n", tool(SATELLITE_SLOT, "corosync-cmapctl", "-g", "user.answer"));
         assertEquals(
                 "runtime.satellite.nodeid (u32) = " + ID + "\n",
-                tool(PLACE, "corosync-cmapctl", "-g", "runtime.satellite.nodeid"));
+                tool(SATELLITE_SLOT, "corosync-cmapctl", "-g", "runtime.satellite.nodeid"));
     }
 
     @Test
     @Order(3)
     void quorumtoolAnswersDuringAMove() throws Exception {
         int next = 5 - parent();
-        List<String> quorumtool = new ArrayList<>(ring.cluster().inside(PLACE));
+        List<String> quorumtool = new ArrayList<>(ring.cluster().inside(SATELLITE_SLOT));
         quorumtool.addAll(List.of("corosync-quorumtool", "-s"));
         List<ProgramRun> runs = new ArrayList<>();
         ring.node(next).shell("carousel:satellites move " + ID + " " + next);
-        Await.until("the satellite has moved", NamespaceRing.PATIENCE, () -> {
+        Await.until("the satellite has moved", NamespaceRing.TIMEOUT, () -> {
             runs.add(ProgramRun.of(directory, quorumtool));
             return parent() == next;
         });
         for (ProgramRun run : runs) {
             assertTrue(run.output().contains("Quorate:"), run::toString);
         }
-        Await.untilHolds("the satellite sees the ring again", NamespaceRing.PATIENCE, () -> {
-            String links = tool(PLACE, "corosync-cfgtool", "-s", "-b");
+        Await.untilAsserted("the satellite sees the ring again", NamespaceRing.TIMEOUT, () -> {
+            String links = tool(SATELLITE_SLOT, "corosync-cfgtool", "-s", "-b");
             assertTrue(links.contains("status\t= 333n"), links);
         });
-        inRing.awaitMembers(2, NamespaceRing.PATIENCE);
-        outside.awaitMembers(2, NamespaceRing.PATIENCE);
+        inRing.awaitMembers(2, NamespaceRing.TIMEOUT);
+        outside.awaitMembers(2, NamespaceRing.TIMEOUT);
     }
 
     /** All its connections were made by somebody else: they end at the port where it listens. */
     @Test
     @Order(4)
     void satelliteOpensNoOutgoingConnection() throws Exception {
-        List<String> connections =
-                tool(PLACE, "ss", "-Htn", "state", "established").lines().toList();
+        List<String> connections = tool(SATELLITE_SLOT, "ss", "-Htn", "state", "established")
+                .lines()
+                .toList();
         assertFalse(connections.isEmpty());
         for (String connection : connections) {
             String own = connection.strip().split("\\s+", -1)[2].replaceAll("[\\[\\]]|::ffff:", "");
@@ -219,29 +220,29 @@ class SatelliteIT {
     @Test
     @Order(4)
     void socketBuffersAreLimitedToOneMebibyte() throws Exception {
-        long most = Long.parseLong(
+        long max = Long.parseLong(
                 Files.readAllLines(Path.of("/proc/sys/net/core/rmem_max")).get(0));
-        String sockets = tool(PLACE, "ss", "-Htnm", "state", "established");
+        String sockets = tool(SATELLITE_SLOT, "ss", "-Htnm", "state", "established");
         Set<Long> sizes = Pattern.compile(",rb(\\d+),")
                 .matcher(sockets)
                 .results()
                 .map(size -> Long.parseLong(size.group(1)))
                 .collect(Collectors.toSet());
-        assertEquals(Set.of(2 * Math.min(most, 1 << 20)), sizes, sockets);
+        assertEquals(Set.of(2 * Math.min(max, 1 << 20)), sizes, sockets);
     }
 
     @Test
     @Order(5)
     void localClientCanVetoSatelliteShutdown() throws Exception {
-        String said = tool(
-                PLACE,
-                RealCluster.buildVotePeer(directory).toString(),
+        String output = tool(
+                SATELLITE_SLOT,
+                CorosyncCluster.buildVotePeer(directory).toString(),
                 "track 1",
                 "ask 1 0",
                 "seen 1 2000",
                 "reply 1 no",
                 "result 1 2000");
-        assertTrue(said.contains("result 1 2000: 10\n"), said);
+        assertTrue(output.contains("result 1 2000: 10\n"), output);
         ring.awaitRing(1, 2, 3);
         awaitParent("\\d");
     }
@@ -260,18 +261,18 @@ class SatelliteIT {
     void pacemakerSeesQuorumAndMembers() throws Exception {
         Optional<String> missing = PacemakerIT.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        tool(PLACE, "sh", "-ec", PacemakerIT.PREPARE);
-        List<String> command = new ArrayList<>(ring.cluster().inside(PLACE));
+        tool(SATELLITE_SLOT, "sh", "-ec", PacemakerIT.PREPARE);
+        List<String> command = new ArrayList<>(ring.cluster().inside(SATELLITE_SLOT));
         command.add("/usr/sbin/pacemakerd");
         Process pacemaker = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("pacemakerd").toFile())
                 .start();
         try {
-            Await.untilHolds("Pacemaker has heard of the ring", NamespaceRing.PATIENCE, () -> {
-                String said = tool(PLACE, "cat", "/var/log/pacemaker/pacemaker.log");
-                assertTrue(said.contains("Quorum acquired"), said);
-                assertTrue(said.matches("(?s).*Quorum retained \\| membership=\\d+ members=3.*"), said);
+            Await.untilAsserted("Pacemaker has heard of the ring", NamespaceRing.TIMEOUT, () -> {
+                String output = tool(SATELLITE_SLOT, "cat", "/var/log/pacemaker/pacemaker.log");
+                assertTrue(output.contains("Quorum acquired"), output);
+                assertTrue(output.matches("(?s).*Quorum retained \\| membership=\\d+ members=3.*"), output);
             });
         } finally {
             PacemakerIT.kill(pacemaker);
@@ -286,19 +287,19 @@ class SatelliteIT {
         signal("STOP");
         try {
             inRing.send(400, 4, "=50000");
-            inRing.awaitCount(before + 400, NamespaceRing.PATIENCE);
-            inRing.awaitMembers(1, NamespaceRing.PATIENCE);
+            inRing.awaitCount(before + 400, NamespaceRing.TIMEOUT);
+            inRing.awaitMembers(1, NamespaceRing.TIMEOUT);
             assertTrue(
                     changes().get(changes().size() - 1).matches("C 1 1:\\d+ -" + ID + ":\\d+/3"), changes()::toString);
-            for (String socket : tool(PLACE, "ss", "-Htn").lines().toList()) {
+            for (String socket : tool(SATELLITE_SLOT, "ss", "-Htn").lines().toList()) {
                 long unreadBytes = Long.parseLong(socket.strip().split("\\s+", -1)[1]);
                 assertTrue(unreadBytes <= 2 << 20, socket); // the kernel doubles what it is asked for
             }
         } finally {
             signal("CONT");
         }
-        inRing.awaitMembers(2, NamespaceRing.PATIENCE);
-        outside.awaitMembers(2, NamespaceRing.PATIENCE);
+        inRing.awaitMembers(2, NamespaceRing.TIMEOUT);
+        outside.awaitMembers(2, NamespaceRing.TIMEOUT);
         assertTrue(changes().get(changes().size() - 1).matches(".* \\+" + ID + ":\\d+/1"), changes()::toString);
     }
 
@@ -324,34 +325,35 @@ class SatelliteIT {
     void anotherParentTakesTheOrphan() throws Exception {
         int before = changes().size();
         int parent = parent();
-        Await.untilHolds(
+        Await.untilAsserted(
                 "the other parent stands by",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> assertEquals(
                         "standing by for 1 of 1 satellites",
                         ring.node(5 - parent).shell("carousel:satellites standby")));
-        String connections = tool(PLACE, "ss", "-Htn", "state", "established");
+        String connections = tool(SATELLITE_SLOT, "ss", "-Htn", "state", "established");
         ring.kill(parent);
         awaitParent("" + (5 - parent));
         Await.until(
                 "the satellite left and came back",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> changes().size() == before + 2 && inRing.members().size() == 2);
-        outside.awaitMembers(2, NamespaceRing.PATIENCE);
-        String caller =
-                tool(PLACE, "ss", "-Htn", "state", "established").strip().replaceAll("(?s).*\\s", "");
+        outside.awaitMembers(2, NamespaceRing.TIMEOUT);
+        String caller = tool(SATELLITE_SLOT, "ss", "-Htn", "state", "established")
+                .strip()
+                .replaceAll("(?s).*\\s", "");
         assertTrue(connections.contains(caller), () -> caller + " is none of " + connections);
         long messages = inRing.count();
         outside.send(10, 3, "=100");
-        inRing.awaitCount(messages + 10, NamespaceRing.PATIENCE);
+        inRing.awaitCount(messages + 10, NamespaceRing.TIMEOUT);
     }
 
     @Test
     @Order(9)
     void shutdownStopsOnlyTheSatellite() throws Exception {
-        tool(PLACE, "corosync-cfgtool", "-H");
+        tool(SATELLITE_SLOT, "corosync-cfgtool", "-H");
         assertEquals(0, satellite.awaitExit());
-        inRing.awaitMembers(1, NamespaceRing.PATIENCE);
+        inRing.awaitMembers(1, NamespaceRing.TIMEOUT);
         assertTrue(tool(1, "corosync-quorumtool", "-s").contains("Nodes:            2"));
     }
 }

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,16 +58,16 @@ class SatelliteToolsIT {
     @TempDir
     static Path directory;
 
-    private static RealCluster network;
+    private static CorosyncCluster network;
     private static NodeProcess satellite;
     private static NodeProcess parent;
     private static Process monitor;
 
     @BeforeAll
     static void startSatellite() throws Exception {
-        Optional<String> missing = RealCluster.missing();
+        Optional<String> missing = CorosyncCluster.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        network = new RealCluster("st" + ProcessHandle.current().pid(), "--nodes", "2", "--slots", "1,2");
+        network = new CorosyncCluster("st" + ProcessHandle.current().pid(), "--nodes", "2", "--slots", "1,2");
         writeSecret(PARENT, "a");
         writeSecret(SATELLITE, "a");
         configureSatellite(secretFile(SATELLITE));
@@ -90,18 +90,18 @@ class SatelliteToolsIT {
         }
     }
 
-    private static void writeSecret(int place, String letter) throws IOException {
-        Files.writeString(directory.resolve(place + ".secret"), letter.repeat(256));
+    private static void writeSecret(int slot, String letter) throws IOException {
+        Files.writeString(directory.resolve(slot + ".secret"), letter.repeat(256));
     }
 
-    private static String secretFile(int place) {
-        return "secretfile: " + directory.resolve(place + ".secret") + "\n";
+    private static String secretFile(int slot) {
+        return "secretfile: " + directory.resolve(slot + ".secret") + "\n";
     }
 
-    private static void configure(int place, String name, int nodeId, String sections) throws IOException {
+    private static void configure(int slot, String name, int nodeId, String sections) throws IOException {
         Files.writeString(
-                directory.resolve(place + ".conf"),
-                CONFIGURATION.formatted("k".repeat(200), name, nodeId, place) + sections);
+                directory.resolve(slot + ".conf"),
+                CONFIGURATION.formatted("k".repeat(200), name, nodeId, slot) + sections);
     }
 
     private static void configureSatellite(String credentials) throws IOException {
@@ -125,28 +125,28 @@ class SatelliteToolsIT {
                 """.formatted(credentials, grants));
     }
 
-    private static NodeProcess start(String distribution, int place) throws IOException, InterruptedException {
+    private static NodeProcess start(String distribution, int slot) throws IOException, InterruptedException {
         return new NodeProcess(
                 Path.of(System.getProperty(distribution + ".dir")),
                 directory.resolve(distribution),
-                network.inside(place),
+                network.inside(slot),
                 "-c",
-                directory.resolve(place + ".conf").toString());
+                directory.resolve(slot + ".conf").toString());
     }
 
-    private static List<String> command(int place, String line) {
-        List<String> command = new ArrayList<>(network.inside(place));
+    private static List<String> command(int slot, String line) {
+        List<String> command = new ArrayList<>(network.inside(slot));
         command.addAll(List.of(line.split(" ", -1)));
         return command;
     }
 
     /** Runs {@code corosync-} followed by the line. */
-    private static ProgramRun run(int place, String line) throws IOException, InterruptedException {
-        return ProgramRun.of(directory, command(place, "corosync-" + line), TOOL_TIMEOUT_SECONDS);
+    private static ProgramRun run(int slot, String line) throws IOException, InterruptedException {
+        return ProgramRun.of(directory, command(slot, "corosync-" + line), TOOL_TIMEOUT_SECONDS);
     }
 
-    private static void assertPrints(int place, String line, int status, String... parts) throws Exception {
-        ProgramRun run = run(place, line);
+    private static void assertPrints(int slot, String line, int status, String... parts) throws Exception {
+        ProgramRun run = run(slot, line);
         String printed = (run.output() + run.errors()).replaceAll("\\s+", " ");
         assertEquals(status, run.status(), () -> line + ": " + run);
         for (String part : parts) {
@@ -161,7 +161,7 @@ class SatelliteToolsIT {
     }
 
     private static void await(String line, int status, String... parts) throws InterruptedException {
-        Await.untilHolds(line, NamespaceRing.PATIENCE, () -> assertPrints(SATELLITE, line, status, parts));
+        Await.untilAsserted(line, NamespaceRing.TIMEOUT, () -> assertPrints(SATELLITE, line, status, parts));
     }
 
     private static void awaitParent(int nodeId) throws InterruptedException {
@@ -169,12 +169,12 @@ class SatelliteToolsIT {
     }
 
     private static void awaitLog(NodeProcess node, String text) throws InterruptedException {
-        Await.untilHolds(
-                text, NamespaceRing.PATIENCE, () -> assertTrue(node.log().contains(text), node::log));
+        Await.untilAsserted(
+                text, NamespaceRing.TIMEOUT, () -> assertTrue(node.log().contains(text), node::log));
     }
 
     private static void awaitMonitor(String quorate) throws InterruptedException {
-        Await.untilHolds("the monitor's last report is " + quorate, NamespaceRing.PATIENCE, () -> {
+        Await.untilAsserted("the monitor's last report is " + quorate, NamespaceRing.TIMEOUT, () -> {
             String printed = Files.readString(directory.resolve("monitor"));
             assertEquals(quorate, printed.replaceAll("(?s).*Quorate: +(\\w+).*", "$1"), printed);
         });

@@ -76,9 +76,9 @@ class SatelliteTrustIT {
     }
 
     private static void awaitHeld(NodeProcess parent) throws InterruptedException {
-        Await.untilHolds(
+        Await.untilAsserted(
                 "the satellite has its parent",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> assertEquals("1001 (edge) parent 1", parent.shell("carousel:satellites"), parent::log));
     }
 
@@ -90,9 +90,9 @@ class SatelliteTrustIT {
     void acceptsOnlyParentWithSameJoinSecret() throws Exception {
         start("satellite", 1001, secret("a"));
         NodeProcess parent = start("full", 1, secret("b"));
-        Await.untilHolds(
+        Await.untilAsserted(
                 "the parent is refused",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> assertTrue(
                         parent.log().contains("Cannot connect to satellite 1001 (edge): it failed to authenticate"),
                         parent::log));
@@ -124,7 +124,7 @@ class SatelliteTrustIT {
                 .replace("-days 3650", "-days 10");
         make(shortLived);
         satellite.shell("carousel:cfgtool -R");
-        Await.untilHolds("both warn about the new certificate", NamespaceRing.PATIENCE, () -> {
+        Await.untilAsserted("both warn about the new certificate", NamespaceRing.TIMEOUT, () -> {
             assertTrue(satellite.log().contains("edge.pem expires at"), satellite::log);
             assertTrue(parent.log().contains("\"CN=edge\" of the peer expires at"), parent::log);
         });

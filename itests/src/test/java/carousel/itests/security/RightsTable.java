@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Reads the table of rights in {@code docs/security.md}. */
 final class RightsTable {
     private static final String HEADER = "| Action |";
-    private static final Set<String> ANSWERS = Set.of("yes", "no", "n/a");
+    private static final Set<String> RESPONSES = Set.of("yes", "no", "n/a");
 
     /** A cell that contains "no". */
     record Denial(String action, String actor) {
@@ -41,7 +41,7 @@ final class RightsTable {
         for (List<String> row : rows.subList(2, rows.size())) {
             assertEquals(actors.size(), row.size(), row::toString);
             for (int column = 1; column < row.size(); column++) {
-                assertTrue(ANSWERS.contains(row.get(column)), () -> row + " has a cell other than " + ANSWERS);
+                assertTrue(RESPONSES.contains(row.get(column)), () -> row + " has a cell other than " + RESPONSES);
                 if (row.get(column).equals("no")) {
                     denials.add(new Denial(row.get(0), actors.get(column)));
                 }

@@ -114,7 +114,7 @@ class SecurityModelIT {
     @Test
     void reloadTakesTheHookFromTheNodesOwnFile() throws Exception {
         cluster.replaceHook("reloaded");
-        Await.until("the new hook has run", NamespaceRing.PATIENCE, () -> cluster.hasRun("reloaded"));
+        Await.until("the new hook has run", NamespaceRing.TIMEOUT, () -> cluster.hasRun("reloaded"));
     }
 
     // ---- cmap, votes and cfg
@@ -225,7 +225,7 @@ class SecurityModelIT {
     private static void changeBalancerLocally() throws Exception {
         String backend = "10.77.1." + ++addedBackends;
         shell("cmapctl -s maglev.pool.web.backend." + backend + ".weight u32 1");
-        Await.untilHolds("the balancer has the backend " + backend, NamespaceRing.PATIENCE, () -> {
+        Await.untilAsserted("the balancer has the backend " + backend, NamespaceRing.TIMEOUT, () -> {
             String state = shell("carousel:maglev");
             assertTrue(state.matches("(?s).*" + backend + "\\s.*"), state);
         });
@@ -236,7 +236,7 @@ class SecurityModelIT {
         try (RawMember member = cluster.join(actor, BALANCERS)) {
             Await.until(
                     "the balancer has sent its view",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> !member.received().isEmpty());
             int view = member.received().get(0).getInt(2);
             member.send(message((byte) 1, (byte) 1, view, 0L, Long.MAX_VALUE / 2, 0L, 1, key, value, 0, 0, (byte) 0));
@@ -280,7 +280,7 @@ class SecurityModelIT {
             shell("carousel:satellites drain 2");
             Await.until(
                     "the parent has called its satellite again",
-                    NamespaceRing.PATIENCE,
+                    NamespaceRing.TIMEOUT,
                     () -> count("Satellite 1001 (edge) is here") > arrivals);
             shell("carousel:satellites resume 2");
             cluster.awaitSatellite();

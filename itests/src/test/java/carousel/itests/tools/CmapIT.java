@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CmapIT {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
 
@@ -42,7 +42,7 @@ class CmapIT {
     static void start() throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 1, 1, "--token", "2000", "--links", "2");
+        ring = new NamespaceRing(directory, 1, 1, "--token", "2000", "--links", "2");
     }
 
     @AfterAll
@@ -53,9 +53,9 @@ class CmapIT {
     }
 
     private static String real(String... command) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of("exec", "1"));
-        words.addAll(List.of(command));
-        return ring.cluster().run(words.toArray(String[]::new));
+        List<String> arguments = new ArrayList<>(List.of("exec", "1"));
+        arguments.addAll(List.of(command));
+        return ring.cluster().run(arguments.toArray(String[]::new));
     }
 
     private static ShellConnection.Result carousel(String line) throws IOException {
@@ -70,10 +70,10 @@ class CmapIT {
         return result.output();
     }
 
-    private static void fails(String line, String sentence) throws IOException {
+    private static void fails(String line, String errorMessage) throws IOException {
         ShellConnection.Result result = carousel(line);
         assertEquals(1, result.status());
-        assertEquals(sentence + "\n", result.errors());
+        assertEquals(errorMessage + "\n", result.errors());
     }
 
     private static void edit(UnaryOperator<String> change) throws IOException {
@@ -139,14 +139,14 @@ class CmapIT {
                 output("carousel:cmapctl -g runtime.config.totem.consensus runtime.config.totem.token"));
         Await.until(
                 "the debug line is written",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> ring.log(2).contains("Token Timeout (2500 ms)"));
         output("carousel:cmapctl -d logging.debug");
         fails("carousel:cmapctl -s totem.token u32 10", "Failed to set key totem.token. Error CS_ERR_INVALID_PARAM");
         fails("carousel:cmapctl -s totem.version u32 2", "Failed to set key totem.version. Error CS_ERR_ACCESS");
         assertEquals("2500\n", output("carousel:cmapctl -q -g totem.token"));
         output("carousel:cmapctl -s totem.interface.1.knet_link_priority u8 9");
-        Await.until("link 1 carries the traffic", NamespaceRing.PATIENCE, () -> {
+        Await.until("link 1 carries the traffic", NamespaceRing.TIMEOUT, () -> {
             String links = output("carousel:links");
             if (!isActive(links, "10.77.1.1")) {
                 throw new IllegalStateException(links);
@@ -204,7 +204,7 @@ class CmapIT {
 
     private static void awaitWindow(int size) throws InterruptedException {
         String line = "runtime.config.totem.window_size (u32) = " + size + "\n";
-        Await.until(line, NamespaceRing.PATIENCE, () -> {
+        Await.until(line, NamespaceRing.TIMEOUT, () -> {
             String node = carousel("carousel:cmapctl runtime.config.totem.window_size")
                     .output();
             String daemon = real("corosync-cmapctl", "runtime.config.totem.window_size");
@@ -265,7 +265,7 @@ class CmapIT {
                 "cmapctl",
                 "--"));
         command.addAll(arguments);
-        Path output = folder.resolve("followed");
+        Path output = directory.resolve("followed");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
@@ -283,7 +283,7 @@ class CmapIT {
     }
 
     private static void awaitLines(Path file, int lines) throws InterruptedException {
-        Await.until(lines + " lines", NamespaceRing.PATIENCE, () -> {
+        Await.until(lines + " lines", NamespaceRing.TIMEOUT, () -> {
             String text = Files.readString(file);
             if (text.lines().count() < lines) {
                 throw new IllegalStateException(text);
@@ -299,7 +299,7 @@ class CmapIT {
         ring.kill(1);
         Await.until(
                 "node 1 has left",
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> output("carousel:cmapctl -q -g runtime.members.1.status").equals("left\n"));
         ring.start(1);
         ring.awaitRing(1, 2);
@@ -331,7 +331,7 @@ class CmapIT {
         output("felix:stop carousel.service.cmap");
         fails("carousel:cmapctl -g totem.version", "Failed to initialize the cmap API. Error CS_ERR_LIBRARY");
         output("felix:start " + number.group(1)); // takes no names
-        Await.until("the keys are there again", NamespaceRing.PATIENCE, () -> {
+        Await.until("the keys are there again", NamespaceRing.TIMEOUT, () -> {
             TreeSet<String> missing = new TreeSet<>(before);
             missing.removeAll(MapText.of(carousel("carousel:cmapctl").output()).keys());
             if (!missing.isEmpty()) {

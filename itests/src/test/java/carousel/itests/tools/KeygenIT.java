@@ -22,12 +22,12 @@ class KeygenIT {
     private static final Path PROGRAM = Path.of(System.getProperty("standard.dir"), "bin/carousel-keygen");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Lists the files that a run created, with their modes and sizes. */
-    private static List<String> files(Path folder) throws IOException {
+    private static List<String> files(Path directory) throws IOException {
         List<String> files = new ArrayList<>();
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(directory)) {
             for (Path file : all.sorted().toList()) {
                 files.add(file.getFileName() + " " + Files.size(file) + " "
                         + PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
@@ -36,17 +36,17 @@ class KeygenIT {
         return files;
     }
 
-    private static void prepare(Path folder) throws IOException {
-        Files.createDirectory(folder);
-        Files.write(folder.resolve("older"), new byte[5000]);
-        Files.write(folder.resolve("random"), new byte[4096]);
+    private static void prepare(Path directory) throws IOException {
+        Files.createDirectory(directory);
+        Files.write(directory.resolve("older"), new byte[5000]);
+        Files.write(directory.resolve("random"), new byte[4096]);
     }
 
-    private static ProgramRun run(Path folder, Path program, List<String> arguments)
+    private static ProgramRun run(Path directory, Path program, List<String> arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(arguments);
-        ProgramRun run = ProgramRun.of(folder, command);
+        ProgramRun run = ProgramRun.of(directory, command);
         return new ProgramRun(
                 run.status(), run.output(), run.errors().replaceFirst("(/usr/sbin/)?corosync-keygen: ", "keygen: "));
     }
@@ -54,8 +54,8 @@ class KeygenIT {
     @Test
     void outputStatusAndFilesMatchCorosyncKeygen() throws Exception {
         assumeTrue(Files.isExecutable(REAL), "skipped: corosync-keygen is not installed (.ci/run installs it)");
-        Path real = folder.resolve("real");
-        Path carousel = folder.resolve("carousel");
+        Path real = directory.resolve("real");
+        Path carousel = directory.resolve("carousel");
         prepare(real);
         prepare(carousel);
         List<List<String>> calls = List.of(

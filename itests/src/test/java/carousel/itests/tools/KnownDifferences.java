@@ -41,7 +41,7 @@ record KnownDifferences(List<Row> rows) {
     }
 
     /** Asserts that two maps have a minimum size and differ only as documented. */
-    static void assertNoOthers(MapText daemon, MapText node, int least) throws IOException {
+    static void assertNoOthers(MapText daemon, MapText node, int min) throws IOException {
         KnownDifferences known = read();
         TreeSet<String> keys = new TreeSet<>(daemon.keys());
         keys.addAll(node.keys());
@@ -53,6 +53,6 @@ record KnownDifferences(List<Row> rows) {
             }
         }
         assertEquals("", String.join("\n", unknown));
-        assertTrue(keys.size() >= least, "only " + keys);
+        assertTrue(keys.size() >= min, "only " + keys);
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class QuorumtoolIT {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
 
@@ -36,7 +36,7 @@ class QuorumtoolIT {
     static void start() throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 2, 1, "--links", "2");
+        ring = new NamespaceRing(directory, 2, 1, "--links", "2");
     }
 
     @AfterAll
@@ -49,11 +49,11 @@ class QuorumtoolIT {
     private static ProgramRun real(String arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(ring.cluster().inside(1));
         command.add("corosync-quorumtool");
-        command.addAll(words(arguments));
-        return ProgramRun.of(folder, command);
+        command.addAll(splitArguments(arguments));
+        return ProgramRun.of(directory, command);
     }
 
-    private static List<String> words(String arguments) {
+    private static List<String> splitArguments(String arguments) {
         return List.of(arguments.split(" ", -1));
     }
 
@@ -120,7 +120,7 @@ class QuorumtoolIT {
     }
 
     private static void awaitReal(String arguments, String text) throws InterruptedException {
-        Await.until(text, NamespaceRing.PATIENCE, () -> {
+        Await.until(text, NamespaceRing.TIMEOUT, () -> {
             String output = real(arguments).output();
             if (!output.contains(text)) {
                 throw new IllegalStateException(output);
@@ -132,7 +132,7 @@ class QuorumtoolIT {
     @Test
     @Order(3)
     void monitoringShowsThatQuorumIsLost() throws Exception {
-        Path said = folder.resolve("monitor");
+        Path output = directory.resolve("monitor");
         ProcessBuilder builder = new ProcessBuilder(
                         Path.of(System.getProperty("standard.dir"), "bin/carousel-shell")
                                 .toString(),
@@ -145,19 +145,19 @@ class QuorumtoolIT {
                         "--json")
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
-                .redirectOutput(said.toFile());
+                .redirectOutput(output.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process monitor = builder.start();
         try {
             Await.until(
                     "the first line",
-                    NamespaceRing.PATIENCE,
-                    () -> Files.readString(said).contains("\"quorate\": true"));
+                    NamespaceRing.TIMEOUT,
+                    () -> Files.readString(output).contains("\"quorate\": true"));
             ring.cluster().run("kill", "1", "2");
             Await.until(
                     "quorum is lost",
-                    NamespaceRing.PATIENCE,
-                    () -> Files.readAllLines(said).stream()
+                    NamespaceRing.TIMEOUT,
+                    () -> Files.readAllLines(output).stream()
                             .anyMatch(
                                     line -> line.contains("\"quorate\": false")
                                             && line.contains(

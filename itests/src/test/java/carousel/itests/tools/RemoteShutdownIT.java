@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Corosync daemons and Carousel nodes kill each other and shut down through the cfg service. */
 class RemoteShutdownIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
 
@@ -30,13 +30,13 @@ class RemoteShutdownIT {
     private void start(int real, int carousel) throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(real);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, real, carousel);
+        ring = new NamespaceRing(directory, real, carousel);
     }
 
     private void awaitLine(int id, String line) throws InterruptedException {
         Await.until(
                 "node " + id + " tells: " + line,
-                NamespaceRing.PATIENCE,
+                NamespaceRing.TIMEOUT,
                 () -> ring.log(id).contains(line));
     }
 

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Clients;
+import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.MapText;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.RealCluster;
 import carousel.itests.fixture.ToolText;
 import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.IOException;
@@ -41,7 +41,7 @@ class ToolsIT {
     private static final int NODE = 3;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Clients clients;
 
@@ -49,7 +49,7 @@ class ToolsIT {
     static void start() throws IOException, InterruptedException {
         Optional<String> missing = Clients.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        clients = Clients.start(folder);
+        clients = Clients.start(directory);
     }
 
     @AfterAll
@@ -59,27 +59,27 @@ class ToolsIT {
         }
     }
 
-    private static ProgramRun run(int node, String... words) throws IOException, InterruptedException {
-        return clients.run(node, words);
+    private static ProgramRun run(int node, String... arguments) throws IOException, InterruptedException {
+        return clients.run(node, arguments);
     }
 
     /** Runs a command on both nodes, asserts equal results, and returns the Carousel node's. */
-    private static ProgramRun same(String... words) throws IOException, InterruptedException {
-        ProgramRun node = run(NODE, words);
-        assertEquals(ToolText.common(run(DAEMON, words)), ToolText.common(node), String.join(" ", words));
+    private static ProgramRun same(String... arguments) throws IOException, InterruptedException {
+        ProgramRun node = run(NODE, arguments);
+        assertEquals(ToolText.common(run(DAEMON, arguments)), ToolText.common(node), String.join(" ", arguments));
         return node;
     }
 
-    private static void succeeds(String... words) throws IOException, InterruptedException {
-        ProgramRun node = same(words);
-        assertEquals(new ProgramRun(0, "", ""), node, String.join(" ", words));
+    private static void succeeds(String... arguments) throws IOException, InterruptedException {
+        ProgramRun node = same(arguments);
+        assertEquals(new ProgramRun(0, "", ""), node, String.join(" ", arguments));
     }
 
     /** The daemon's results are the reference. None of these commands may change shared state. */
     @Test
     @Order(1)
     void toolsPrintTheSameAsWithADaemon() throws Exception {
-        Path bytes = Files.write(folder.resolve("bytes"), new byte[] {'h', 'e', 'l', 'l', 'o', 0, 1, (byte) 200});
+        Path bytes = Files.write(directory.resolve("bytes"), new byte[] {'h', 'e', 'l', 'l', 'o', 0, 1, (byte) 200});
         List<String> lines = List.of(
                 "corosync-cmapctl nodelist.",
                 "corosync-cmapctl totem.c",
@@ -193,7 +193,7 @@ class ToolsIT {
         succeeds("corosync-cmapctl", "-s", "load.typed", "u8", "1");
         succeeds("corosync-cmapctl", "-s", "load.many.a", "u8", "1");
         succeeds("corosync-cmapctl", "-s", "load.many.b", "str", "b");
-        Path keys = Files.writeString(folder.resolve("keys"), """
+        Path keys = Files.writeString(directory.resolve("keys"), """
                 # a comment
                 load.i8 i8 -3
                 load.u16 u16 65535
@@ -222,7 +222,7 @@ class ToolsIT {
         for (String wrong : List.of(
                 "load.a u8", "load.a\tu8\t1", "load.a str two words", "load.a u8 300", ">mload.", "^load.none")) {
             Path file = Files.writeString(
-                    folder.resolve("wrong" + lines.size()), "load.x u8 1\n" + wrong + "\nload.y u8 1\n");
+                    directory.resolve("wrong" + lines.size()), "load.x u8 1\n" + wrong + "\nload.y u8 1\n");
             lines.addAll(List.of("corosync-cmapctl -p " + file, "corosync-cmapctl load.", "corosync-cmapctl -D load."));
         }
         assertSameOfAll(lines);
@@ -232,7 +232,7 @@ class ToolsIT {
     @Test
     @Order(3)
     void changesOfKeysAreTracked() throws Exception {
-        List<String> told = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
         for (int node : new int[] {DAEMON, NODE}) {
             try (BackgroundRun prefix = clients.begin(node, "stdbuf", "-oL", "corosync-cmapctl", "-T", "track.p");
                     BackgroundRun binary =
@@ -250,7 +250,7 @@ class ToolsIT {
                                 "corosync-cmapctl -s track.p.a u8 2",
                                 "corosync-cmapctl -s track.p.a u16 2",
                                 "corosync-cmapctl -s track.p.ab str text",
-                                "corosync-cmapctl -s track.b bin " + folder.resolve("bytes"),
+                                "corosync-cmapctl -s track.b bin " + directory.resolve("bytes"),
                                 "corosync-cmapctl -s track.q i64 1",
                                 "corosync-cmapctl -d track.p.a",
                                 "corosync-cmapctl -d track.b",
@@ -263,19 +263,19 @@ class ToolsIT {
                 key.awaitLines(7);
                 binary.awaitLines(3);
                 for (BackgroundRun one : List.of(prefix, binary, key, all)) {
-                    told.add(one.end("q").toString());
+                    reported.add(one.end("q").toString());
                 }
             }
         }
-        assertEquals(told.subList(0, 4), told.subList(4, 8));
-        assertTrue(told.get(6).contains("""
+        assertEquals(reported.subList(0, 4), reported.subList(4, 8));
+        assertTrue(reported.get(6).contains("""
                 create> track.p.a (u8) = 1
                 modify> track.p.a (u8) = 2
                 modify> track.p.a (u16) = 2
                 delete> track.p.a (u16) = 2
                 create> track.p.a (str) = again
                 delete> track.p.a (str) = again
-                """), told.get(6));
+                """), reported.get(6));
     }
 
     /** The statistics map supports tracking only single keys, and reports changes with a delay. */
@@ -287,12 +287,12 @@ class ToolsIT {
                 BackgroundRun node = clients.begin(NODE, line)) {
             for (BackgroundRun run : List.of(daemon, node)) {
                 run.awaitLines(3);
-                String told = run.end("q").output();
+                String reported = run.end("q").output();
                 assertTrue(
                         Pattern.matches(
                                 "Type \"q\" to finish\n(modify> stats\\.srp\\.orf_token_rx \\(u64\\) = [0-9]+\n){2,}",
-                                told),
-                        told);
+                                reported),
+                        reported);
             }
         }
     }
@@ -318,7 +318,7 @@ class ToolsIT {
     @Test
     @Order(6)
     void groupsAndTheirMembersAreShown() throws Exception {
-        Path program = RealCluster.buildPeer(folder);
+        Path program = CorosyncCluster.buildPeer(directory);
         List<GroupPeer> members = new ArrayList<>();
         try {
             for (int node : new int[] {1, 2, NODE}) {
@@ -326,10 +326,10 @@ class ToolsIT {
             }
             members.add(clients.member(DAEMON, program, "be\u0001ta", "beta"));
             members.add(clients.member(NODE, program, "with space", "space"));
-            members.get(0).awaitMembers(3, NamespaceRing.PATIENCE);
-            members.get(2).awaitMembers(3, NamespaceRing.PATIENCE);
+            members.get(0).awaitMembers(3, NamespaceRing.TIMEOUT);
+            members.get(2).awaitMembers(3, NamespaceRing.TIMEOUT);
             for (int node : new int[] {DAEMON, NODE}) {
-                Await.until("node " + node + " knows all five members", NamespaceRing.PATIENCE, () -> {
+                Await.until("node " + node + " knows all five members", NamespaceRing.TIMEOUT, () -> {
                     String all = run(node, "corosync-cpgtool", "-d,").output();
                     assertEquals(1 + 5, all.lines().count(), all);
                     return true;
@@ -369,17 +369,17 @@ class ToolsIT {
     @Order(7)
     void cfgtoolShowsLinksThatAreUp() throws Exception {
         for (String line : List.of("-s", "-sb", "-i 1 -s", "-s -i 10.77.1.1", "-n")) {
-            String[] words = ("corosync-cfgtool " + line).split(" ", -1);
-            Await.untilHolds("links are shown as up", NamespaceRing.PATIENCE, () -> {
-                ProgramRun daemon = run(DAEMON, words);
-                ProgramRun node = run(NODE, words);
+            String[] arguments = ("corosync-cfgtool " + line).split(" ", -1);
+            Await.untilAsserted("links are shown as up", NamespaceRing.TIMEOUT, () -> {
+                ProgramRun daemon = run(DAEMON, arguments);
+                ProgramRun node = run(NODE, arguments);
                 assertEquals(0, node.status());
                 assertEquals(ToolText.blocks(daemon.output()), ToolText.blocks(ToolText.swapped(node.output())), line);
                 assertNotEquals(daemon.output(), node.output());
             });
         }
         for (int node : new int[] {DAEMON, NODE}) {
-            Await.untilHolds("links are shown as up", NamespaceRing.PATIENCE, () -> {
+            Await.untilAsserted("links are shown as up", NamespaceRing.TIMEOUT, () -> {
                 String links = run(node, "corosync-cfgtool", "-s").output();
                 assertEquals(2, links.split("LINK ID", -1).length - 1, links);
                 assertEquals(4, links.split(":\tconnected", -1).length - 1, links);
@@ -414,7 +414,7 @@ class ToolsIT {
         assertEquals(
                 new ProgramRun(0, "", ""), run(setter, ("corosync-quorumtool " + options).split(" ", -1)), options);
         for (int node : new int[] {setter, other}) {
-            Await.until(text, NamespaceRing.PATIENCE, () -> {
+            Await.until(text, NamespaceRing.TIMEOUT, () -> {
                 String output = run(node, "corosync-quorumtool", "-s").output().replace(" (local)", "");
                 if (!output.contains(text)) {
                     throw new IllegalStateException(output);

@@ -38,7 +38,7 @@ class RollingUpgradeIT {
     private static final String SIZES = "100,3000,20000";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
     private final Map<Integer, LoadPeer> peers = new TreeMap<>();
@@ -58,11 +58,11 @@ class RollingUpgradeIT {
     }
 
     private Path home(int id) {
-        return folder.resolve("node" + id);
+        return directory.resolve("node" + id);
     }
 
     private void start(EarlierDistribution release, String sections, Version settings) throws Exception {
-        Path earlier = Files.createDirectory(folder.resolve("earlier"));
+        Path earlier = Files.createDirectory(directory.resolve("earlier"));
         release.unpack(earlier);
         settings.unpack(earlier);
         StringBuilder text = new StringBuilder("""
@@ -90,7 +90,7 @@ class RollingUpgradeIT {
                     .formatted(id, id, id));
         }
         Path configuration = Files.writeString(
-                folder.resolve("corosync.conf"), text.append("}\n").append(sections));
+                directory.resolve("corosync.conf"), text.append("}\n").append(sections));
         for (int id = 1; id <= 3; id++) {
             nodes.put(
                     id,
@@ -105,7 +105,7 @@ class RollingUpgradeIT {
     }
 
     private void join(int id) throws InterruptedException {
-        peers.put(id, LoadPeer.join(nodes.get(id), GROUP, folder.resolve("log." + id + "." + round)));
+        peers.put(id, LoadPeer.join(nodes.get(id), GROUP, directory.resolve("log." + id + "." + round)));
     }
 
     private void replace(int id, Version version) throws Exception {
@@ -196,7 +196,7 @@ class RollingUpgradeIT {
     private void assertServicesCooperate() throws Exception {
         for (int id : nodes.keySet()) {
             NodeProcess node = nodes.get(id);
-            Await.untilHolds(
+            Await.untilAsserted(
                     "node " + id + " reaches all nodes",
                     TIMEOUT,
                     () -> assertEquals(
@@ -205,7 +205,7 @@ class RollingUpgradeIT {
             String backend = "10.77." + round + "." + id;
             node.shell("cmapctl -s maglev.pool.web.backends str " + backend);
             for (NodeProcess other : nodes.values()) {
-                Await.untilHolds(
+                Await.untilAsserted(
                         "the backend of node " + id + " is known to all",
                         TIMEOUT,
                         () -> assertEquals(backend, other.shell("cmapctl -q -g maglev.pool.web.backends")));

@@ -32,11 +32,12 @@ class StoredStateIT {
     private static final long LAST_SEQUENCE = 0x16;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private void unpack(String resource) throws Exception {
         Path archive = Path.of(getClass().getResource(resource).toURI());
-        ProgramRun unpacked = ProgramRun.of(folder, List.of("tar", "xzf", archive.toString(), "-C", folder.toString()));
+        ProgramRun unpacked =
+                ProgramRun.of(directory, List.of("tar", "xzf", archive.toString(), "-C", directory.toString()));
         assertEquals(0, unpacked.status(), unpacked::toString);
     }
 
@@ -49,11 +50,11 @@ class StoredStateIT {
     @Test
     void continuesFromStateOfEarlierVersion() throws Exception {
         unpack("/written-by-963ccc9.tar.gz");
-        Path home = Files.createDirectory(folder.resolve("home"));
-        Files.move(folder.resolve("instance"), home.resolve("state"));
-        Path state = folder.resolve("state");
+        Path home = Files.createDirectory(directory.resolve("home"));
+        Files.move(directory.resolve("instance"), home.resolve("state"));
+        Path state = directory.resolve("state");
         byte[] votes = Files.readAllBytes(state.resolve("ev_tracking"));
-        Path configuration = folder.resolve("corosync.conf");
+        Path configuration = directory.resolve("corosync.conf");
         Files.writeString(configuration, Files.readString(configuration).replace("/opt/data/state", state.toString()));
 
         NodeProcess node = new NodeProcess(
@@ -77,13 +78,13 @@ class StoredStateIT {
     @Test
     void administrationSamAndMaglevStateOfRelease02IsKept() throws Exception {
         unpack("/written-by-8196e3fe.tar.gz");
-        Path home = Files.createDirectory(folder.resolve("home"));
-        Path state = Files.move(folder.resolve("state"), home.resolve("state"));
-        Path etc = folder.resolve("etc");
+        Path home = Files.createDirectory(directory.resolve("home"));
+        Path state = Files.move(directory.resolve("state"), home.resolve("state"));
+        Path etc = directory.resolve("etc");
         Path key = Files.writeString(etc.resolve("administration.key"), "a key for this test\n".repeat(16));
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));
         String hashKey = Files.readString(state.resolve("maglev_hash_key")).strip();
-        String configuration = folder.resolve("corosync.conf").toString();
+        String configuration = directory.resolve("corosync.conf").toString();
 
         NodeProcess node = new NodeProcess(
                 Path.of(System.getProperty("full.dir")),
@@ -98,7 +99,7 @@ class StoredStateIT {
         try {
             node.awaitMembers(TIMEOUT, 1);
             assertRingIsAfter(5, node);
-            Await.untilHolds("the stored state is in use", TIMEOUT, () -> {
+            Await.untilAsserted("the stored state is in use", TIMEOUT, () -> {
                 assertEquals("orders 1.2.0\n  node1: runs", node.shell("deploy"));
                 assertEquals(
                         "all orders greeting=good day\nall orders limit=100\nweb orders limit=500",
@@ -114,22 +115,22 @@ class StoredStateIT {
 
     /** The unit of 963ccc9 had its state in /var/lib/carousel; later units have it in /var/lib/corosync. */
     @Test
-    void stateOfTheFirstUnitIsMigrated() throws Exception {
+    void migratesStateOfFirstSystemdUnit() throws Exception {
         assumeTrue(
-                ProgramRun.of(folder, List.of("unshare", "--mount", "true")).status() == 0,
+                ProgramRun.of(directory, List.of("unshare", "--mount", "true")).status() == 0,
                 "skipped: a mount namespace needs root");
         unpack("/written-by-963ccc9.tar.gz");
-        Path lib = Files.createDirectory(folder.resolve("lib"));
-        Path old = Files.move(folder.resolve("state"), lib.resolve("carousel"));
+        Path lib = Files.createDirectory(directory.resolve("lib"));
+        Path old = Files.move(directory.resolve("state"), lib.resolve("carousel"));
         Files.write(
                 old.resolve("ev_tracking"),
                 ByteBuffer.allocate(Integer.BYTES)
                         .order(ByteOrder.nativeOrder())
                         .putInt(5)
                         .array());
-        Path home = Files.createDirectory(folder.resolve("home"));
+        Path home = Files.createDirectory(directory.resolve("home"));
         Files.createSymbolicLink(home.resolve("state"), Files.createDirectory(lib.resolve("corosync")));
-        Path configuration = folder.resolve("corosync.conf");
+        Path configuration = directory.resolve("corosync.conf");
         Files.writeString(configuration, Files.readString(configuration).replaceAll(".*state_dir.*", ""));
 
         NodeProcess node = new NodeProcess(

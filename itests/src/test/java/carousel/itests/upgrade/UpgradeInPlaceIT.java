@@ -23,16 +23,16 @@ class UpgradeInPlaceIT {
     private static final Path ARCHIVE = Path.of(System.getProperty("minimal.archive"));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void newerArchiveReplacesOnlyTheDistribution() throws Exception {
-        Path home = Files.createDirectory(folder.resolve("carousel"));
+        Path home = Files.createDirectory(directory.resolve("carousel"));
         UnpackedNode older = UnpackedNode.start(ARCHIVE, home);
         stop(older);
         makeOlder(home);
-        Path told = folder.resolve("told");
-        ProbeBundle.drop(home.resolve("deploy/probe.jar"), "1.0.0", told);
+        Path markerFile = directory.resolve("told");
+        ProbeBundle.drop(home.resolve("deploy/probe.jar"), "1.0.0", markerFile);
         Files.writeString(
                 home.resolve("etc/jvm.options"), Files.readString(home.resolve("etc/jvm.options")) + "-Dmine=kept\n");
         Files.writeString(
@@ -44,10 +44,10 @@ class UpgradeInPlaceIT {
 
         assertEquals("keepthis", Files.readString(home.resolve("state/ringid_1")));
         Files.delete(home.resolve("state/ringid_1")); // This is not a ring id.
-        UnpackedNode newer = older.another();
+        UnpackedNode newer = older.startAnother();
         try {
             newer.await("the node is ready", () -> Files.exists(newer.state().resolve("ready")));
-            newer.await("the deployed bundle runs", () -> Files.exists(told));
+            newer.await("the deployed bundle runs", () -> Files.exists(markerFile));
             String bundles = newer.shell("lb -s");
             assertEquals(1, count(bundles, "carousel.engine"), bundles);
             assertEquals(1, count(bundles, "carousel.totem"), bundles);
@@ -73,11 +73,11 @@ class UpgradeInPlaceIT {
 
     @Test
     void settingsAndDeployedBundlesMayLiveElsewhere() throws Exception {
-        Path home = Files.createDirectory(folder.resolve("carousel"));
-        Path etc = Files.createDirectory(folder.resolve("etc"));
-        Path deploy = Files.createDirectory(folder.resolve("deploy"));
-        Path told = folder.resolve("told");
-        ProbeBundle.drop(deploy.resolve("probe.jar"), "1.0.0", told);
+        Path home = Files.createDirectory(directory.resolve("carousel"));
+        Path etc = Files.createDirectory(directory.resolve("etc"));
+        Path deploy = Files.createDirectory(directory.resolve("deploy"));
+        Path markerFile = directory.resolve("told");
+        ProbeBundle.drop(deploy.resolve("probe.jar"), "1.0.0", markerFile);
         // A Windows editor saves the file like this.
         Files.writeString(
                 etc.resolve("jvm.options"),
@@ -86,9 +86,10 @@ class UpgradeInPlaceIT {
                                 .replace("\n", "\r\n") + "  # more\r\n-Dmine=kept\r\n");
         UnpackedNode first = UnpackedNode.start(ARCHIVE, home);
         stop(first);
-        UnpackedNode node = first.another("--etc", etc.toString(), "--deploy=" + deploy, "--process-name", "nodeofit");
+        UnpackedNode node =
+                first.startAnother("--etc", etc.toString(), "--deploy=" + deploy, "--process-name", "nodeofit");
         try {
-            node.await("the deployed bundle runs", () -> Files.exists(told));
+            node.await("the deployed bundle runs", () -> Files.exists(markerFile));
             String command = Files.readString(Path.of("/proc/" + node.process().pid() + "/cmdline"));
             assertTrue(command.startsWith("nodeofit\0"), command);
             assertTrue(command.contains("\0-Dmine=kept\0"), command);
@@ -138,8 +139,8 @@ class UpgradeInPlaceIT {
         }
     }
 
-    private static List<Path> list(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.toList();
         }
     }

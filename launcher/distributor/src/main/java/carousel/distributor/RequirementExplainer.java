@@ -45,7 +45,7 @@ final class RequirementExplainer {
         return missing(requirement, new HashSet<>());
     }
 
-    private @Nullable String missing(Requirement requirement, Set<Resource> asked) {
+    private @Nullable String missing(Requirement requirement, Set<Resource> visited) {
         if (isGiven(requirement)) {
             return null;
         }
@@ -57,7 +57,7 @@ final class RequirementExplainer {
         }
         String reason = null;
         for (Resource provider : providers) {
-            reason = whyUnusable(provider, asked);
+            reason = whyUnusable(provider, visited);
             if (reason == null) {
                 return null;
             }
@@ -66,12 +66,12 @@ final class RequirementExplainer {
     }
 
     /** Returns why a bundle cannot be used, or null if it can. A dependency cycle is not an error. */
-    private @Nullable String whyUnusable(Resource bundle, Set<Resource> asked) {
+    private @Nullable String whyUnusable(Resource bundle, Set<Resource> visited) {
         String known = unusableReasons.get(bundle);
         if (known != null) {
             return known;
         }
-        if (!asked.add(bundle)) {
+        if (!visited.add(bundle)) {
             return null;
         }
         for (Requirement requirement : bundle.getRequirements(null)) {
@@ -79,7 +79,7 @@ final class RequirementExplainer {
                     || "dynamic".equals(requirement.getDirectives().get("resolution"))) {
                 continue;
             }
-            String reason = missing(requirement, asked);
+            String reason = missing(requirement, visited);
             if (reason != null) {
                 String message = ResourceUtils.getIdentity(bundle) + " cannot be used: " + reason;
                 unusableReasons.put(bundle, message);
@@ -93,8 +93,8 @@ final class RequirementExplainer {
         if (FRAMEWORK_NAMESPACES.contains(requirement.getNamespace())) {
             return true;
         }
-        Map<String, String> asked = values(requirement);
-        return (requirement.getNamespace().equals(PACKAGE) && jdkPackages.contains(asked.getOrDefault(PACKAGE, "")))
+        Map<String, String> visited = values(requirement);
+        return (requirement.getNamespace().equals(PACKAGE) && jdkPackages.contains(visited.getOrDefault(PACKAGE, "")))
                 || given.stream().anyMatch(capability -> ResourceUtils.matches(requirement, capability));
     }
 

@@ -143,8 +143,8 @@ class SignaturesTest {
     private static void run(String... words) throws IOException, InterruptedException {
         words[0] = Path.of(System.getProperty("java.home"), "bin", words[0]).toString();
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), said);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output);
     }
 
     private Path jar(Map<String, String> entries) throws IOException {

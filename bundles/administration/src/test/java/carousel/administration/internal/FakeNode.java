@@ -36,11 +36,11 @@ public final class FakeNode implements Bundles, Configurations {
     private final List<String> events;
     private final CommandProcessorImpl shell = new CommandProcessorImpl();
 
-    FakeNode(FakeGroup group, int id, String key, Path folder, List<String> events) throws AdministrationException {
+    FakeNode(FakeGroup group, int id, String key, Path directory, List<String> events) throws AdministrationException {
         this.id = id;
         this.events = events;
         isQuorate = () -> group.isInMajority(id);
-        store = new Store(folder);
+        store = new Store(directory);
         List.of("note", "hang", "flood").forEach(command -> shell.addCommand("test", this, command));
         peers = new AuthenticatedPeers(
                 listener -> group.join(id, listener),
@@ -51,9 +51,9 @@ public final class FakeNode implements Bundles, Configurations {
         participant.start();
     }
 
-    Initiator initiator(Duration patience) {
+    Initiator initiator(Duration timeout) {
         return new Initiator(
-                peers, participant.catalogue(), () -> isQuorate.getAsBoolean(), () -> clockMillis, patience);
+                peers, participant.catalogue(), () -> isQuorate.getAsBoolean(), () -> clockMillis, timeout);
     }
 
     public String note(String text) {

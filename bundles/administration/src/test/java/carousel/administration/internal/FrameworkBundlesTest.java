@@ -38,14 +38,14 @@ class FrameworkBundlesTest {
     private Deployed library;
 
     @BeforeEach
-    void startWithALibrary(@TempDir Path folder) throws Exception {
+    void startWithALibrary(@TempDir Path directory) throws Exception {
         framework = ServiceLoader.load(FrameworkFactory.class)
                 .findFirst()
                 .orElseThrow()
                 .newFramework(Map.of(
-                        Constants.FRAMEWORK_STORAGE, folder.resolve("cache").toString(), "felix.log.level", "0"));
+                        Constants.FRAMEWORK_STORAGE, directory.resolve("cache").toString(), "felix.log.level", "0"));
         framework.start();
-        store = new Store(folder.resolve("state with blanks"));
+        store = new Store(directory.resolve("state with blanks"));
         store.open();
         bundles = new FrameworkBundles(
                 framework.getBundleContext(),

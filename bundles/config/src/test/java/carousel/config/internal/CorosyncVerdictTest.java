@@ -64,9 +64,9 @@ class CorosyncVerdictTest {
         List<String> differences = new ArrayList<>();
         for (Verdict verdict : verdicts) {
             Path file = write(verdict, hostName);
-            Outcome said = corosyncVerdict(file);
-            if (!said.equals(new Outcome(expected(verdict, file), verdict.exitStatus()))) {
-                differences.add(verdict.name() + ": corosync says " + said + ", the table '" + expected(verdict, file)
+            Outcome output = corosyncVerdict(file);
+            if (!output.equals(new Outcome(expected(verdict, file), verdict.exitStatus()))) {
+                differences.add(verdict.name() + ": corosync says " + output + ", the table '" + expected(verdict, file)
                         + "' and " + verdict.exitStatus());
             }
         }
@@ -96,16 +96,16 @@ class CorosyncVerdictTest {
     private record Outcome(String text, int exitStatus) {}
 
     private static Outcome corosyncVerdict(Path file) throws IOException, InterruptedException {
-        Outcome said = run("-t", "-c", file.toString());
-        if (said.text().contains("exiting normally")) {
-            return new Outcome("", said.exitStatus());
+        Outcome output = run("-t", "-c", file.toString());
+        if (output.text().contains("exiting normally")) {
+            return new Outcome("", output.exitStatus());
         }
-        String text = said.text()
+        String text = output.text()
                 .lines()
                 .filter(line -> !line.isEmpty() && !line.contains("Corosync Cluster Engine exiting"))
                 .map(line -> line.replaceFirst("^[A-Z][a-z]{2} .*\\[MAIN  \\] ", ""))
                 .collect(Collectors.joining("\n"));
-        return new Outcome(text, said.exitStatus());
+        return new Outcome(text, output.exitStatus());
     }
 
     private static Outcome run(String... arguments) throws IOException, InterruptedException {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BrokenJarReportTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final BrokenJarReport report = new BrokenJarReport(null);
 
@@ -26,7 +26,7 @@ class BrokenJarReportTest {
         if (header.length == 2) {
             manifest.getMainAttributes().putValue(header[0], header[1]);
         }
-        Path file = folder.resolve("a.jar");
+        Path file = directory.resolve("a.jar");
         new JarOutputStream(Files.newOutputStream(file), manifest).close();
         return file.toFile();
     }
@@ -45,7 +45,7 @@ class BrokenJarReportTest {
 
     @Test
     void rejectsFileThatIsNotAJar() throws Exception {
-        File text = Files.writeString(folder.resolve("text.jar"), "text").toFile();
+        File text = Files.writeString(directory.resolve("text.jar"), "text").toFile();
         assertTrue(report.canHandle(text));
         assertTrue(String.valueOf(BrokenJarReport.problem(text)).startsWith("it is not a jar"));
     }
@@ -53,7 +53,7 @@ class BrokenJarReportTest {
     @Test
     void ignoresOtherFiles() throws Exception {
         assertFalse(report.canHandle(
-                Files.writeString(folder.resolve("README"), "text").toFile()));
+                Files.writeString(directory.resolve("README"), "text").toFile()));
     }
 
     @Test

@@ -64,10 +64,10 @@ class PathMtuTest {
         clock.runMillis(5000);
         assertEquals(482, nodes.get(0).handle.dataMtuBytes());
         clock.runMillis(10_000);
-        List<Integer> asked = new ArrayList<>(recorded);
+        List<Integer> probed = new ArrayList<>(recorded);
         // libknet uses the full timeout for every size; Carousel uses it once, for the smallest size that fails
-        asked.add(1229);
-        assertEquals(asked, probes());
+        probed.add(1229);
+        assertEquals(probed, probes());
         assertEquals(file.dataMtu("A"), nodes.get(0).handle.dataMtuBytes());
     }
 

@@ -105,7 +105,7 @@ class NodeEventLoopTest {
         NodeEventLoop loop = NodeEventLoop.onNio(null, ownNanos::get);
         loop.execute(() -> assertDoesNotThrow(() -> turn.await()));
         loop.execute(done::countDown);
-        for (int look = 0; look < 100; look++) {
+        for (int poll = 0; poll < 100; poll++) {
             assertTrue(loop.isAlive(), "nothing is known against it");
         }
         ownNanos.set(LoopLivenessProbe.TIMEOUT_NANOS);

@@ -35,11 +35,11 @@ class RealTimeLoopTest {
 
     /** Wakes the loop repeatedly. The result is the highest CPU time that the loop used between two wake-ups. */
     private static final class Interruptions {
-        private final CompletableFuture<Long> mostNanos = new CompletableFuture<>();
+        private final CompletableFuture<Long> maxNanos = new CompletableFuture<>();
         private final LoopTimer timer;
         private int count;
         private long lastNanos;
-        private long most;
+        private long max;
 
         Interruptions(NodeEventLoop loop) {
             timer = loop.newTimer(this::next);
@@ -47,10 +47,10 @@ class RealTimeLoopTest {
 
         void next() {
             long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-            most = count == 0 ? 0 : Math.max(most, nanos - lastNanos);
+            max = count == 0 ? 0 : Math.max(max, nanos - lastNanos);
             lastNanos = nanos;
-            if (++count == INTERRUPTIONS || most >= SPIN_NANOS) {
-                mostNanos.complete(most);
+            if (++count == INTERRUPTIONS || max >= SPIN_NANOS) {
+                maxNanos.complete(max);
             } else {
                 timer.start(PAUSE_NANOS);
             }
@@ -66,16 +66,16 @@ class RealTimeLoopTest {
                     pin(loopThread) && succeeds("chrt", "--rr", "--pid", "1", loopThread),
                     "real-time scheduling needs root and util-linux");
             Interruptions interruptions = new Interruptions(loop);
-            long mostNanos = onOwnThread(() -> {
+            long maxNanos = onOwnThread(() -> {
                 assertTrue(pin(threadId()));
                 loop.execute(interruptions::next);
                 SingleThreadEventExecutor netty = assertInstanceOf(SingleThreadEventExecutor.class, loop.netty());
-                while (!interruptions.mostNanos.isDone()) {
+                while (!interruptions.maxNanos.isDone()) {
                     netty.lazyExecute(() -> {}); // without waking it, so most of the time is spent in the queue
                 }
-                return interruptions.mostNanos.get();
+                return interruptions.maxNanos.get();
             });
-            assertTrue(mostNanos < SPIN_NANOS, "the loop spun for " + mostNanos + " ns");
+            assertTrue(maxNanos < SPIN_NANOS, "the loop spun for " + maxNanos + " ns");
         }
     }
 

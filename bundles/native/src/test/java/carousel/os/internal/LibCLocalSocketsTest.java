@@ -79,8 +79,8 @@ class LibCLocalSocketsTest {
     }
 
     @Test
-    void allowsAllUsersToConnectToSocketFile(@TempDir Path folder) throws Exception {
-        Path file = folder.resolve("socket");
+    void allowsAllUsersToConnectToSocketFile(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("socket");
         Files.writeString(file, "left by somebody");
         served = sockets.listen(file, 1);
         assertEquals("rwxrwxrwx", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
@@ -95,11 +95,11 @@ class LibCLocalSocketsTest {
     }
 
     @Test
-    void rejectsInvalidSocketPath(@TempDir Path folder) {
-        assertThrows(SystemCallException.class, () -> sockets.listen(folder, 1));
-        assertThrows(SystemCallException.class, () -> sockets.listen(folder.resolve("x".repeat(108)), 1));
-        assertThrows(SystemCallException.class, () -> sockets.listen(folder.resolve("none/socket"), 1));
-        assertTrue(Files.isDirectory(folder));
+    void rejectsInvalidSocketPath(@TempDir Path directory) {
+        assertThrows(SystemCallException.class, () -> sockets.listen(directory, 1));
+        assertThrows(SystemCallException.class, () -> sockets.listen(directory.resolve("x".repeat(108)), 1));
+        assertThrows(SystemCallException.class, () -> sockets.listen(directory.resolve("none/socket"), 1));
+        assertTrue(Files.isDirectory(directory));
     }
 
     @Test

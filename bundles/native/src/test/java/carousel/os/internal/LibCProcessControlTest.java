@@ -134,13 +134,13 @@ class LibCProcessControlTest {
 
     @Test
     void lockedMemoryDoesNotGrowTheProcess() throws Exception {
-        String told = run(List.of(), "memory").get(0);
-        if (told.startsWith("MemoryLimitException")) {
-            abort("locked memory is limited for this user: " + told);
+        String reported = run(List.of(), "memory").get(0);
+        if (reported.startsWith("MemoryLimitException")) {
+            abort("locked memory is limited for this user: " + reported);
         }
-        String[] words = told.split(" ", -1);
-        assertTrue(Long.parseLong(words[1]) > 100_000, told); // all that is mapped counts, the heap too
-        assertTrue(Long.parseLong(words[3]) < 20_000, told); // but nothing is touched for it
+        String[] words = reported.split(" ", -1);
+        assertTrue(Long.parseLong(words[1]) > 100_000, reported); // all that is mapped counts, the heap too
+        assertTrue(Long.parseLong(words[3]) < 20_000, reported); // but nothing is touched for it
     }
 
     /** Returns a command prefix that drops capabilities but stays root, which is needed to read the classes. */
@@ -172,16 +172,16 @@ class LibCProcessControlTest {
 
     @Test
     void schedulesOnlyLoopAndCollectorInRealTime() throws Exception {
-        List<String> told = run(List.of(), "realtime");
-        if (told.get(0).startsWith("SchedulingRefusedException")) {
-            abort("real-time scheduling is refused to this user: " + told);
+        List<String> reported = run(List.of(), "realtime");
+        if (reported.get(0).startsWith("SchedulingRefusedException")) {
+            abort("real-time scheduling is refused to this user: " + reported);
         }
         assertEquals(
                 List.of(
                         "priority 99 self " + ROUND_ROBIN + " vm " + ROUND_ROBIN + " compiler " + NORMAL
                                 + " watch at 98",
                         "child " + NORMAL),
-                told);
+                reported);
     }
 
     /** Every user may set the nice value 19, whatever value the tests run with. */

@@ -14,17 +14,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** A file stands for the device. */
 class LibCWatchdogsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void writesKeepaliveAndMagicClose() throws Exception {
-        Path device = Files.createFile(folder.resolve("watchdog"));
+        Path device = Files.createFile(directory.resolve("watchdog"));
         Watchdogs.Watchdog watchdog = new LibCWatchdogs().open(device, 10);
         assertEquals(0, watchdog.timeoutSeconds(), "a file has none");
         watchdog.keepAlive();
         watchdog.keepAlive();
         watchdog.close();
         assertArrayEquals(new byte[] {0, 0, 'V'}, Files.readAllBytes(device));
-        assertThrows(SystemCallException.class, () -> new LibCWatchdogs().open(folder.resolve("none"), 10));
+        assertThrows(SystemCallException.class, () -> new LibCWatchdogs().open(directory.resolve("none"), 10));
     }
 }

@@ -206,7 +206,7 @@ class LogTargetsComponentTest {
 
     @ParameterizedTest
     @CsvSource({"EMERG,0", "ALERT,1", "CRIT,2", "ERR,3", "WARNING,4", "NOTICE,5", "INFO,6", "DEBUG,7"})
-    void filtersByMinimumPriority(LogPriority priority, int mostNumber) throws Exception {
+    void filtersByMinimumPriority(LogPriority priority, int maxPriorityNumber) throws Exception {
         apply(to(file("log"), false, priority, Debug.OFF));
         IMarkerFactory markers = new BasicMarkerFactory();
         main.error(markers.getMarker("emerg"), "text");
@@ -218,7 +218,7 @@ class LogTargetsComponentTest {
         main.info("text");
         main.debug("text");
         main.trace("text");
-        assertEquals(mostNumber + 1, lines("log").size());
+        assertEquals(maxPriorityNumber + 1, lines("log").size());
     }
 
     @Test

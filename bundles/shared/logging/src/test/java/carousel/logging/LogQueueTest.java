@@ -55,10 +55,10 @@ class LogQueueTest {
         queue.add(line("first"));
         queue.add(line("second"));
         gate.countDown();
-        String told = next();
+        String reported = next();
         assertEquals(
                 "Logging failed 3 times and has resumed; lines may be missing: java.lang.OutOfMemoryError: Java heap space",
-                told);
+                reported);
         queue.add(line("third"));
         assertEquals("third", next());
         assertTrue(written.isEmpty(), () -> List.copyOf(written).toString());

@@ -146,8 +146,8 @@ class JoinRulesTest {
     void G9_batchesAndSlowsJoinsInLargeRings() {
         join(10, 1, new int[] {10, 11, 12, 13, 14, 15, 16, 17, 18}, NONE);
         int joins = member.sent(MessageType.JOIN);
-        for (int stranger = 19; stranger < 24; stranger++) {
-            join(stranger, 1, new int[] {stranger}, NONE);
+        for (int unknownNode = 19; unknownNode < 24; unknownNode++) {
+            join(unknownNode, 1, new int[] {unknownNode}, NONE);
         }
         members.runMillis(20);
         assertEquals(1, member.sent(MessageType.JOIN) - joins);

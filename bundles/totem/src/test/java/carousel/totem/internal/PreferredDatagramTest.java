@@ -23,6 +23,6 @@ class PreferredDatagramTest {
         members.runMillis(100);
         assertEquals(1, members.second().delivered);
         // A recovery wraps it into a second header.
-        assertEquals(expectedBytes, members.first().longestDatagramBytes + Mcast.LENGTH);
+        assertEquals(expectedBytes, members.first().maxDatagramBytes + Mcast.LENGTH);
     }
 }

@@ -90,7 +90,7 @@ public final class TwoMembers {
         public int views;
         int departures;
         int delivered;
-        int longestDatagramBytes;
+        int maxDatagramBytes;
 
         Member(TotemSettings settings) {
             nodeId = settings.nodeId();
@@ -121,7 +121,7 @@ public final class TwoMembers {
             ByteBuffer copy = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
             MessageType type = Header.type(copy, 0);
             sent.merge(type, 1, Integer::sum);
-            longestDatagramBytes = Math.max(longestDatagramBytes, bytes.length);
+            maxDatagramBytes = Math.max(maxDatagramBytes, bytes.length);
             if (type == MessageType.JOIN) {
                 lastJoin = Join.describe(copy, 0);
             }

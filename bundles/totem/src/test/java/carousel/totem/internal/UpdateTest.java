@@ -111,10 +111,10 @@ class UpdateTest {
     }
 
     /** No part of a rejected change is applied. */
-    private void assertRejected(String sentence, String name, Object value) {
+    private void assertRejected(String expectedMessage, String name, Object value) {
         TotemSettings next = ChangedSettings.of(SETTINGS, "tokenMillis", 30L, name, value);
         assertEquals(
-                sentence,
+                expectedMessage,
                 assertThrows(
                                 IllegalArgumentException.class,
                                 () -> members.first().totem.update(next))

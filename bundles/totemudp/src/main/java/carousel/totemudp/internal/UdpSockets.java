@@ -201,8 +201,8 @@ final class UdpSockets implements Sockets {
     private void read(SelectionKey key) {
         DatagramChannel channel = (DatagramChannel) key.channel();
         try {
-            for (ByteBuffer room = incoming.nextBuffer(); room != null; room = incoming.nextBuffer()) {
-                if (!(channel.receive(room) instanceof InetSocketAddress source)) {
+            for (ByteBuffer buffer = incoming.nextBuffer(); buffer != null; buffer = incoming.nextBuffer()) {
+                if (!(channel.receive(buffer) instanceof InetSocketAddress source)) {
                     return;
                 }
                 incoming.add(source);

@@ -25,7 +25,7 @@ final class Inbox {
      */
     record Run(long messages, long order, long endNanos, long[] latencyNanos) {}
 
-    final CountDownLatch everybody = new CountDownLatch(1);
+    final CountDownLatch allJoined = new CountDownLatch(1);
     final BlockingQueue<Long> helloNanos = new LinkedBlockingQueue<>();
     final BlockingQueue<Run> runs = new LinkedBlockingQueue<>();
 
@@ -53,7 +53,7 @@ final class Inbox {
 
     void members(int count) {
         if (count == Group.ADDRESSES.size()) {
-            everybody.countDown();
+            allJoined.countDown();
         }
     }
 

@@ -31,7 +31,7 @@ public final class Member {
         try (Group group = arguments[0].equals("carousel")
                 ? new CarouselGroup(address, inbox)
                 : new JGroupsGroup(arguments[0], address, inbox)) {
-            inbox.everybody.await();
+            inbox.allJoined.await();
             group.send(inbox.message(Inbox.HELLO, Inbox.HEADER_BYTES));
             System.out.println("= " + mainNanos + " " + inbox.helloNanos.take());
             Member member = new Member(group, inbox);
@@ -42,21 +42,21 @@ public final class Member {
         }
     }
 
-    private String run(String[] words) throws Exception {
-        int bytes = Integer.parseInt(words[0]);
-        long beginNanos = Long.parseLong(words[1]);
-        long endNanos = Long.parseLong(words[2]);
-        long intervalNanos = Long.parseLong(words[3]);
+    private String run(String[] arguments) throws Exception {
+        int bytes = Integer.parseInt(arguments[0]);
+        long beginNanos = Long.parseLong(arguments[1]);
+        long endNanos = Long.parseLong(arguments[2]);
+        long intervalNanos = Long.parseLong(arguments[3]);
         parkUntil(beginNanos);
         long sent = intervalNanos == 0 ? flood(bytes, endNanos) : pace(bytes, beginNanos, endNanos, intervalNanos);
         group.send(inbox.message(Inbox.LAST, Inbox.HEADER_BYTES));
         Inbox.Run run = inbox.runs.take();
-        StringBuilder answer =
+        StringBuilder response =
                 new StringBuilder(sent + " " + run.messages() + " " + run.order() + " " + run.endNanos());
         for (long nanos : run.latencyNanos()) {
-            answer.append(' ').append(nanos);
+            response.append(' ').append(nanos);
         }
-        return answer.toString();
+        return response.toString();
     }
 
     private long flood(int bytes, long endNanos) throws Exception {

@@ -47,28 +47,28 @@ public final class KnetBench implements KnetListener {
     private final Knet knet;
     private final ByteBuffer message =
             ByteBuffer.allocateDirect(Knet.MAX_MESSAGE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    private final ByteBuffer answer = ByteBuffer.allocateDirect(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private final ByteBuffer response = ByteBuffer.allocateDirect(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
 
     private int receivedRun;
     private int receivedCount;
     private int receivedNext;
     private @Nullable Run run;
 
-    private KnetBench(String[] words) {
-        int self = Integer.parseInt(words[0]);
-        peer = Integer.parseInt(words[2]);
-        int port = Integer.parseInt(words[4]);
+    private KnetBench(String[] arguments) {
+        int self = Integer.parseInt(arguments[0]);
+        peer = Integer.parseInt(arguments[2]);
+        int port = Integer.parseInt(arguments[4]);
         for (int i = 0; i < message.capacity(); i++) {
             message.put(i, (byte) (i * 31 + (i >> 8)));
         }
-        KnetSettings settings = KnetSettings.defaults(self).withCrypto(crypto(words[5]));
-        knet = AssembledKnet.of(List.of(transport(words[6])), List.of(new JceProvider()))
+        KnetSettings settings = KnetSettings.defaults(self).withCrypto(crypto(arguments[5]));
+        knet = AssembledKnet.of(List.of(transport(arguments[6])), List.of(new JceProvider()))
                 .open(settings, loop, this);
         LinkSettings link = new LinkSettings(
                 0,
-                words[6],
-                new InetSocketAddress(words[1], port),
-                new InetSocketAddress(words[3], port),
+                arguments[6],
+                new InetSocketAddress(arguments[1], port),
+                new InetSocketAddress(arguments[3], port),
                 1,
                 500,
                 5000,
@@ -145,8 +145,8 @@ public final class KnetBench implements KnetListener {
             long now = System.nanoTime();
             if (now - endNanos >= 0) {
                 if (ticksSinceEnd++ < 100) {
-                    header(answer, END, id, sent, 0);
-                    knet.unicast(peer, answer);
+                    header(response, END, id, sent, 0);
+                    knet.unicast(peer, response);
                     timer.start(TimeUnit.MILLISECONDS.toNanos(50));
                 } else {
                     finish();
@@ -203,8 +203,8 @@ public final class KnetBench implements KnetListener {
                 }
             }
             case END -> {
-                header(answer, ACK, runId, number, 1);
-                knet.unicast(peer, answer);
+                header(response, ACK, runId, number, 1);
+                knet.unicast(peer, response);
             }
             default -> receivedData(runId, number, window);
         }
@@ -221,8 +221,8 @@ public final class KnetBench implements KnetListener {
         int before = receivedNext / quarter;
         receivedNext = Math.max(receivedNext, number + 1);
         if (receivedNext / quarter != before) {
-            header(answer, ACK, runId, receivedNext, 0);
-            knet.unicast(peer, answer);
+            header(response, ACK, runId, receivedNext, 0);
+            knet.unicast(peer, response);
         }
     }
 
@@ -238,10 +238,10 @@ public final class KnetBench implements KnetListener {
     }
 
     private String command(String line) throws InterruptedException {
-        String[] words = line.split(" ", -1);
-        return switch (words[0]) {
-            case "up" -> up(Integer.parseInt(words[1]));
-            case "run" -> run(Integer.parseInt(words[1]), words);
+        String[] arguments = line.split(" ", -1);
+        return switch (arguments[0]) {
+            case "up" -> up(Integer.parseInt(arguments[1]));
+            case "run" -> run(Integer.parseInt(arguments[1]), arguments);
             case "received" -> "received count=" + call(() -> receivedCount);
             case "cpu" -> "cpu " + cpuNanos();
             default -> "error what?";
@@ -260,9 +260,9 @@ public final class KnetBench implements KnetListener {
         return "error data MTU is " + call(knet::dataMtuBytes);
     }
 
-    private String run(int id, String[] words) {
-        Run begun = call(
-                () -> new Run(id, Integer.parseInt(words[2]), Long.parseLong(words[3]), Integer.parseInt(words[4])));
+    private String run(int id, String[] arguments) {
+        Run begun = call(() -> new Run(
+                id, Integer.parseInt(arguments[2]), Long.parseLong(arguments[3]), Integer.parseInt(arguments[4])));
         loop.execute(() -> {
             run = begun;
             begun.sendOn();

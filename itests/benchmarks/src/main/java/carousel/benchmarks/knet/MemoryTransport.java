@@ -67,7 +67,7 @@ final class MemoryTransport implements TransportProvider {
 
         @Override
         public TransportLink connect(InetSocketAddress remote) {
-            return new Way(local, remote);
+            return new MemoryLink(local, remote);
         }
 
         @Override
@@ -76,11 +76,11 @@ final class MemoryTransport implements TransportProvider {
         }
     }
 
-    private final class Way implements TransportLink {
+    private final class MemoryLink implements TransportLink {
         private final InetSocketAddress local;
         private final InetSocketAddress remote;
 
-        Way(InetSocketAddress local, InetSocketAddress remote) {
+        MemoryLink(InetSocketAddress local, InetSocketAddress remote) {
             this.local = local;
             this.remote = remote;
         }

@@ -14,7 +14,7 @@ final class MemoryNetwork {
     private static final int DATAGRAM_BYTES = 65_536;
 
     private final Totem[] members;
-    private final ArrayDeque<Datagram> underway = new ArrayDeque<>();
+    private final ArrayDeque<Datagram> inFlight = new ArrayDeque<>();
     private final ArrayDeque<Datagram> spare = new ArrayDeque<>();
 
     /** A datagram on its way from a member to one, or to all but perhaps itself. */
@@ -45,14 +45,14 @@ final class MemoryNetwork {
                 Datagram sent = take(nodeId, datagram);
                 Arrays.fill(sent.receivers, true);
                 sent.receivers[nodeId - 1] = loopback;
-                underway.add(sent);
+                inFlight.add(sent);
             }
 
             @Override
             public void unicast(int target, ByteBuffer datagram) {
                 Datagram sent = take(nodeId, datagram);
                 sent.receivers[target - 1] = true;
-                underway.add(sent);
+                inFlight.add(sent);
             }
         };
     }
@@ -71,7 +71,7 @@ final class MemoryNetwork {
 
     /** Hands over the datagram that was sent first; false when nothing is on its way. */
     boolean deliverOne() {
-        Datagram next = underway.poll();
+        Datagram next = inFlight.poll();
         if (next == null) {
             return false;
         }

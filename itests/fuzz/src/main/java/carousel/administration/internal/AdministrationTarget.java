@@ -38,7 +38,7 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
                 .put(PROOF)
                 .putLong(challenge.getLong(challenge.limit() - Long.BYTES))
                 .buffer());
-        Violation.unless(peers.all().contains(LoopbackGroup.PEER), "the peer with the key was not accepted");
+        Violation.require(peers.all().contains(LoopbackGroup.PEER), "the peer with the key was not accepted");
     }
 
     /** Called by Jazzer. */
@@ -53,7 +53,7 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
             case 1 -> group.deliver(KEY.encrypt(LoopbackGroup.PEER, message));
             default -> {
                 group.deliver(message);
-                Violation.unless(requests == before, "an unencrypted message became a request");
+                Violation.require(requests == before, "an unencrypted message became a request");
             }
         }
         group.drain();
@@ -70,7 +70,7 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
         if (request instanceof Request.Adopt adopt) {
             var unused = catalogue.merge(adopt.entries());
         }
-        Violation.unless(
+        Violation.require(
                 Request.read(request.write(new Wire()).buffer()).equals(request), "a request changes when encoded");
         reply.accept(Reply.DONE);
     }

@@ -32,8 +32,8 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
         group.togglePeer();
         GroupInput.play(input, (step, message) -> {
             group.deliver(message);
-            Violation.unless(group.drain().size() <= 1, "one message got several responses");
-            Violation.unless(WORD.matcher(console.subject).matches(), "an action names a path");
+            Violation.require(group.drain().size() <= 1, "one message got several responses");
+            Violation.require(WORD.matcher(console.subject).matches(), "an action names a path");
         });
     }
 
@@ -65,7 +65,7 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
     /** Returns well-formed inputs. */
     public static List<byte[]> seeds() {
         Action act = new Action(Action.Kind.STOP_BUNDLE, 1, "17");
-        Action.Preview forecast = new Action.Preview("Stop", "It stops.", new Votes.Outcome(false, "Quorum stays."));
+        Action.Preview preview = new Action.Preview("Stop", "It stops.", new Votes.Outcome(false, "Quorum stays."));
         NodeReport report = new NodeReport(
                 2,
                 "off",
@@ -77,9 +77,9 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
                 seed('R', report),
                 seed('D', ""),
                 seed('F', act),
-                seed('P', new Action.Signed(new Action.Confirmed(act, forecast), "operator")),
+                seed('P', new Action.Signed(new Action.Confirmed(act, preview), "operator")),
                 seed('E', 4096),
-                seed('a', forecast),
+                seed('a', preview),
                 seed('r', "no"));
     }
 

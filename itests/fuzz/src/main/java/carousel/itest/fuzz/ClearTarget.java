@@ -10,7 +10,7 @@ public final class ClearTarget {
     /** Called by the fuzzer. */
     public static void fuzzerTestOneInput(byte[] bytes) {
         Input input = new Input(bytes);
-        try (Victim victim = Victim.inClear()) {
+        try (LinkManagerHarness victim = LinkManagerHarness.unencrypted()) {
             while (input.hasMore()) {
                 int from = input.nextByte();
                 victim.attack(Origin.host(from), Origin.link(from), input.next(input.nextShort()));

@@ -16,7 +16,7 @@ import java.util.List;
 public final class CryptoTarget {
     private static final String[] CIPHERS = {"none", "aes128", "aes192", "aes256"};
     private static final String[] HASHES = {"md5", "sha1", "sha256", "sha384", "sha512"};
-    private static final int LONGEST_OVERHEAD_BYTES = 128;
+    private static final int MAX_OVERHEAD_BYTES = 128;
     private static final List<PacketCrypto> CRYPTOS = cryptos();
 
     private CryptoTarget() {}
@@ -38,10 +38,10 @@ public final class CryptoTarget {
     public static void fuzzerTestOneInput(byte[] bytes) {
         Input input = new Input(bytes);
         PacketCrypto crypto = CRYPTOS.get(input.nextByte() % CRYPTOS.size());
-        int what = input.nextByte();
-        int place = input.nextByte();
+        int description = input.nextByte();
+        int position = input.nextByte();
         byte[] packet = input.rest();
-        if (what % 4 == 0) {
+        if (description % 4 == 0) {
             // The fuzzer cannot guess a valid HMAC.
             expect(crypto, packet, false, packet.length);
             return;
@@ -49,39 +49,40 @@ public final class CryptoTarget {
         if (packet.length == 0) {
             return;
         }
-        ByteBuffer sealed = ByteBuffer.allocate(packet.length + LONGEST_OVERHEAD_BYTES);
+        ByteBuffer sealed = ByteBuffer.allocate(packet.length + MAX_OVERHEAD_BYTES);
         crypto.seal(ByteBuffer.wrap(packet), sealed);
         byte[] wire = Arrays.copyOf(sealed.array(), sealed.position());
-        Violation.unless(
+        Violation.require(
                 wire.length == crypto.sealedBytes(packet.length), "the encrypted length differs from sealedBytes");
-        switch (what % 4) {
+        switch (description % 4) {
             case 1 -> {
                 byte[] plain = expect(crypto, wire, true, packet.length);
-                Violation.unless(Arrays.equals(packet, plain), "decryption does not restore the packet");
+                Violation.require(Arrays.equals(packet, plain), "decryption does not restore the packet");
             }
             case 2 -> {
-                wire[place * wire.length / 256] ^= (byte) (1 << (what >> 5));
+                wire[position * wire.length / 256] ^= (byte) (1 << (description >> 5));
                 expect(crypto, wire, false, packet.length);
             }
             // The output buffer is too small, or the packet is truncated.
             default -> {
                 expect(crypto, wire, false, packet.length - 1);
-                expect(crypto, Arrays.copyOf(wire, place * wire.length / 256), false, packet.length);
+                expect(crypto, Arrays.copyOf(wire, position * wire.length / 256), false, packet.length);
             }
         }
     }
 
-    private static byte[] expect(PacketCrypto crypto, byte[] wire, boolean isAuthentic, int roomBytes) {
+    private static byte[] expect(PacketCrypto crypto, byte[] wire, boolean isAuthentic, int capacityBytes) {
         ByteBuffer sealed = ByteBuffer.wrap(wire);
-        ByteBuffer plain = ByteBuffer.allocate(roomBytes);
-        boolean isOpened = crypto.open(sealed, plain);
-        Violation.unless(
-                isOpened == isAuthentic, isOpened ? "a forged packet is accepted" : "an authentic packet is rejected");
-        Violation.unless(
+        ByteBuffer plain = ByteBuffer.allocate(capacityBytes);
+        boolean isDecrypted = crypto.open(sealed, plain);
+        Violation.require(
+                isDecrypted == isAuthentic,
+                isDecrypted ? "a forged packet is accepted" : "an authentic packet is rejected");
+        Violation.require(
                 sealed.position() == 0 && sealed.limit() == wire.length,
                 "decryption changed the position or limit of its input buffer");
-        Violation.unless(
-                isOpened || plain.position() == 0, "a rejected packet changed the position of the output buffer");
+        Violation.require(
+                isDecrypted || plain.position() == 0, "a rejected packet changed the position of the output buffer");
         return Arrays.copyOf(plain.array(), plain.position());
     }
 }

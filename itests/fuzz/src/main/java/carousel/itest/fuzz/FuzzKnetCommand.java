@@ -58,7 +58,7 @@ public final class FuzzKnetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<Target> chosen = Stream.of(Target.values())
+        List<KnetTarget> chosen = Stream.of(KnetTarget.values())
                 .filter(target -> only.isEmpty() || target.label().equals(only))
                 .toList();
         if (chosen.isEmpty() || seconds < chosen.size()) {
@@ -69,15 +69,15 @@ public final class FuzzKnetCommand implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         boolean isFound = false;
-        for (Target target : chosen) {
+        for (KnetTarget target : chosen) {
             isFound |= fuzz(target, seconds / chosen.size());
         }
         return isFound ? FOUND : 0;
     }
 
-    private boolean fuzz(Target target, int targetSeconds) throws IOException, InterruptedException {
+    private boolean fuzz(KnetTarget target, int targetSeconds) throws IOException, InterruptedException {
         Fuzzer fuzzer = new Fuzzer(work, target.label());
-        Seeds.make(target, recordings, (name, input) -> {
+        KnetSeeds.make(target, recordings, (name, input) -> {
             try {
                 fuzzer.addSeed(name, input);
             } catch (IOException e) {

@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 
 /** Runs Jazzer on one target in a separate process. */
 final class Fuzzer {
-    private static final int LONGEST_INPUT_BYTES = 8192;
+    private static final int MAX_INPUT_BYTES = 8192;
     private static final int SECONDS_PER_INPUT = 20;
-    private static final int MOST_MEMORY_MEGABYTES = 2048;
+    private static final int MAX_MEMORY_MEGABYTES = 2048;
 
-    private final Path folder;
+    private final Path directory;
     private final Path corpus;
     private final Path findings;
     private final String label;
@@ -26,9 +26,9 @@ final class Fuzzer {
      */
     Fuzzer(Path work, String label) throws IOException {
         this.label = label;
-        folder = work.resolve(label);
-        corpus = Files.createDirectories(folder.resolve("corpus"));
-        findings = Files.createDirectories(folder.resolve("findings"));
+        directory = work.resolve(label);
+        corpus = Files.createDirectories(directory.resolve("corpus"));
+        findings = Files.createDirectories(directory.resolve("findings"));
     }
 
     /** Adds a seed input. */
@@ -42,7 +42,7 @@ final class Fuzzer {
      * @return whether a fault was found
      */
     boolean run(Class<?> entry, int seconds, String... jazzerOptions) throws IOException, InterruptedException {
-        Path log = folder.resolve("log");
+        Path log = directory.resolve("log");
         List<String> command = new ArrayList<>(List.of(
                 ProcessHandle.current().info().command().orElse("java"),
                 "-Xmx512m",
@@ -54,9 +54,9 @@ final class Fuzzer {
                 "--reproducer_path=" + findings,
                 "-artifact_prefix=" + findings + "/",
                 "-max_total_time=" + seconds,
-                "-max_len=" + LONGEST_INPUT_BYTES,
+                "-max_len=" + MAX_INPUT_BYTES,
                 "-timeout=" + SECONDS_PER_INPUT,
-                "-rss_limit_mb=" + MOST_MEMORY_MEGABYTES,
+                "-rss_limit_mb=" + MAX_MEMORY_MEGABYTES,
                 "-print_final_stats=1",
                 corpus.toString()));
         command.addAll(List.of(jazzerOptions));

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Creates the seed inputs of {@link IpcTarget} from the requests of each recording. */
 final class IpcSeeds {
-    private static final int LONGEST_SEED_BYTES = 6000;
+    private static final int MAX_SEED_BYTES = 6000;
     private static final int HEADER_BYTES = 16;
 
     private IpcSeeds() {}
@@ -49,7 +49,7 @@ final class IpcSeeds {
         seed.write(service);
         for (byte[] request : requests) {
             int body = request.length - HEADER_BYTES;
-            if (body >= 0 && seed.size() + body + 4 <= LONGEST_SEED_BYTES) {
+            if (body >= 0 && seed.size() + body + 4 <= MAX_SEED_BYTES) {
                 seed.write(ByteBuffer.wrap(request).get(0));
                 seed.write(0); // everything is granted
                 seed.write(body >> Byte.SIZE);

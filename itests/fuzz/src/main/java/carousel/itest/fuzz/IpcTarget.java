@@ -3,7 +3,7 @@ package carousel.itest.fuzz;
 import carousel.api.ipc.IpcService;
 import carousel.api.ipc.IpcSession;
 import carousel.ipc.internal.server.SetupMessages;
-import carousel.itest.verify.ipc.HeardClient;
+import carousel.itest.verify.ipc.RecordingClient;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -19,7 +19,7 @@ public final class IpcTarget {
     static final List<String> SERVICES = List.of("cmap", "cfg", "cpg", "quorum", "votequorum");
 
     private static final int REQUEST_HEADER_BYTES = 16;
-    private static final int ANSWER_HEADER_BYTES = 24;
+    private static final int RESPONSE_HEADER_BYTES = 24;
     private static final int SIZE = 8;
 
     /** The request without a response: a CPG multicast. */
@@ -28,7 +28,7 @@ public final class IpcTarget {
     /**
      * The largest response, a cmap value, may have the maximum message size. The rest allows for intermediate buffers.
      */
-    private static final long MOST_ALLOCATED_BYTES = 8L << 20;
+    private static final long MAX_ALLOCATED_BYTES = 8L << 20;
 
     private static final ThreadMXBean MEMORY = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -44,12 +44,12 @@ public final class IpcTarget {
         } else {
             byte[] requests = input.rest();
             long allocated = serve(SERVICES.get(chosen), new Input(requests));
-            if (allocated > MOST_ALLOCATED_BYTES) {
+            if (allocated > MAX_ALLOCATED_BYTES) {
                 // classes are loaded the first time only
                 allocated = serve(SERVICES.get(chosen), new Input(requests));
             }
-            Violation.unless(
-                    allocated <= MOST_ALLOCATED_BYTES,
+            Violation.require(
+                    allocated <= MAX_ALLOCATED_BYTES,
                     SERVICES.get(chosen) + " allocates " + allocated + " bytes for one request");
         }
     }
@@ -60,7 +60,7 @@ public final class IpcTarget {
         request.put(0, input.next(SetupMessages.REQUEST_BYTES));
         if (SetupMessages.validate(request) == null) {
             ByteBuffer welcome = SetupMessages.welcome(0, "/a", "/b", "/c", SetupMessages.maxMessageBytes(request));
-            Violation.unless(
+            Violation.require(
                     welcome.getInt(SIZE) == welcome.limit(),
                     "the size field of the setup response differs from its length");
         }
@@ -68,9 +68,9 @@ public final class IpcTarget {
 
     /** Serves all requests and returns the largest allocation of a single request, in bytes. */
     private static long serve(String name, Input input) {
-        long mostAllocated = 0;
-        HeardClient client = new HeardClient();
-        PretendedServices services = new PretendedServices();
+        long maxAllocated = 0;
+        RecordingClient client = new RecordingClient();
+        FakeServices services = new FakeServices();
         IpcService service = services.service(name);
         IpcSession session = service.connected(client);
         while (input.hasMore() && client.isOpen()) {
@@ -84,21 +84,21 @@ public final class IpcTarget {
             ByteBuffer request = ByteBuffer.allocate(Math.max(smallest, REQUEST_HEADER_BYTES + body.length))
                     .order(ByteOrder.nativeOrder());
             request.putInt(0, id).putInt(SIZE, request.limit()).put(REQUEST_HEADER_BYTES, body);
-            mostAllocated = Math.max(mostAllocated, request(session, client, services, name + " " + id, id, request));
+            maxAllocated = Math.max(maxAllocated, request(session, client, services, name + " " + id, id, request));
         }
         session.closed();
         services.settle();
-        return mostAllocated;
+        return maxAllocated;
     }
 
     private static long request(
             IpcSession session,
-            HeardClient client,
-            PretendedServices services,
-            String what,
+            RecordingClient client,
+            FakeServices services,
+            String description,
             int id,
             ByteBuffer request) {
-        client.answers().clear();
+        client.responses().clear();
         client.events().clear();
         long before = MEMORY.getCurrentThreadAllocatedBytes();
         IpcSession.Progress progress = session.request(id, request);
@@ -106,20 +106,22 @@ public final class IpcTarget {
         if (progress == IpcSession.Progress.RESPONSE_PENDING) {
             services.settle();
         }
-        boolean isAnswered = progress != IpcSession.Progress.NO_CAPACITY && !what.equals("cpg " + CPG_MULTICAST);
+        boolean isAnswered = progress != IpcSession.Progress.NO_CAPACITY && !description.equals("cpg " + CPG_MULTICAST);
         int expected = isAnswered ? 1 : 0;
-        Violation.unless(
-                client.answers().size() == expected,
-                what + " ends with " + progress + " and has " + client.answers().size() + " answers");
-        client.answers().forEach(answer -> check(what, answer, client.maxMessageBytes()));
-        client.events().forEach(event -> check(what, event, client.maxMessageBytes()));
+        Violation.require(
+                client.responses().size() == expected,
+                description + " ends with " + progress + " and has "
+                        + client.responses().size() + " answers");
+        client.responses().forEach(answer -> check(description, answer, client.maxMessageBytes()));
+        client.events().forEach(event -> check(description, event, client.maxMessageBytes()));
         return allocated;
     }
 
-    private static void check(String what, ByteBuffer message, int mostBytes) {
+    private static void check(String description, ByteBuffer message, int maxBytes) {
         int length = message.limit();
-        Violation.unless(
-                length >= ANSWER_HEADER_BYTES && length <= mostBytes && message.getInt(SIZE) == length,
-                what + " produces a message of " + length + " bytes whose size field is " + message.getInt(SIZE));
+        Violation.require(
+                length >= RESPONSE_HEADER_BYTES && length <= maxBytes && message.getInt(SIZE) == length,
+                description + " produces a message of " + length + " bytes whose size field is "
+                        + message.getInt(SIZE));
     }
 }

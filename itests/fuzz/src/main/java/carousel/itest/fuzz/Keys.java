@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Two crypto configurations whose keys the fuzzer knows. */
 final class Keys {
-    private static final int LONGEST_PACKET_BYTES = 65_535;
+    private static final int MAX_PACKET_BYTES = 65_535;
     private static final List<CryptoProvider> PROVIDERS = new Providers().cryptos();
 
     static final List<CryptoSettings> SLOTS = List.of(
@@ -41,8 +41,8 @@ final class Keys {
 
     /** Decrypts a packet that was encrypted with slot 1. */
     static byte[] open(byte[] sealed) {
-        ByteBuffer plain = ByteBuffer.allocate(LONGEST_PACKET_BYTES);
-        Violation.unless(
+        ByteBuffer plain = ByteBuffer.allocate(MAX_PACKET_BYTES);
+        Violation.require(
                 CRYPTOS.get(0).open(ByteBuffer.wrap(sealed), plain), "a sent packet is not encrypted with slot 1");
         return Arrays.copyOf(plain.array(), plain.position());
     }

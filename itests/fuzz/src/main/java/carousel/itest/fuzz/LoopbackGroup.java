@@ -58,7 +58,7 @@ public final class LoopbackGroup implements Cpg, CpgSession {
         List<ByteBuffer> sent = new ArrayList<>();
         for (ByteBuffer message = undelivered.poll(); message != null; message = undelivered.poll()) {
             sent.add(message);
-            Violation.unless(sent.size() < MAX_MESSAGES_IN_A_ROW, "the service keeps answering its own messages");
+            Violation.require(sent.size() < MAX_MESSAGES_IN_A_ROW, "the service keeps answering its own messages");
             Objects.requireNonNull(service).delivered(SELF, message.asReadOnlyBuffer());
         }
         return sent;

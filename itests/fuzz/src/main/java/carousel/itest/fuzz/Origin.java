@@ -2,8 +2,13 @@ package carousel.itest.fuzz;
 
 /** Decodes the source of an attacker's packet from one byte. */
 final class Origin {
-    private static final int[] HOSTS = {Victim.TWO_LINKS, Victim.TWO_LINKS, Victim.DYNAMIC, Victim.DYNAMIC};
-    private static final int[] LINKS = {0, 1, 0, Victim.DYNAMIC_LINK};
+    private static final int[] HOSTS = {
+        LinkManagerHarness.TWO_LINKS,
+        LinkManagerHarness.TWO_LINKS,
+        LinkManagerHarness.DYNAMIC,
+        LinkManagerHarness.DYNAMIC
+    };
+    private static final int[] LINKS = {0, 1, 0, LinkManagerHarness.DYNAMIC_LINK};
 
     private Origin() {}
 

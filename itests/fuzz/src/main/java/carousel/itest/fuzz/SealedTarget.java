@@ -13,30 +13,30 @@ public final class SealedTarget {
     /** Called by the fuzzer. */
     public static void fuzzerTestOneInput(byte[] bytes) {
         Input input = new Input(bytes);
-        try (Victim victim = sealedVictim()) {
+        try (LinkManagerHarness victim = encryptedVictim()) {
             while (input.hasMore()) {
                 int selector = input.nextByte();
                 byte[] packet = input.next(input.nextShort());
                 if (packet.length == 0) {
                     continue;
                 }
-                int sealing = selector >> 2 & 3;
-                if (sealing != RAW) {
-                    packet = Keys.seal(1 + (sealing & 1), packet);
+                int encryption = selector >> 2 & 3;
+                if (encryption != RAW) {
+                    packet = Keys.seal(1 + (encryption & 1), packet);
                 }
-                boolean isDamaged = sealing == 2;
+                boolean isDamaged = encryption == 2;
                 if (isDamaged) {
                     packet[(selector >> 4) * packet.length / 16] ^= 1;
                 }
                 int before = victim.deliveredCount();
                 victim.attack(Origin.host(selector), Origin.link(selector), packet);
-                Violation.unless(!isDamaged || victim.deliveredCount() == before, "a damaged packet is delivered");
+                Violation.require(!isDamaged || victim.deliveredCount() == before, "a damaged packet is delivered");
             }
             victim.check();
         }
     }
 
-    static Victim sealedVictim() {
-        return new Victim(Keys.SLOTS, packet -> Keys.seal(1, packet), Keys::open);
+    static LinkManagerHarness encryptedVictim() {
+        return new LinkManagerHarness(Keys.SLOTS, packet -> Keys.seal(1, packet), Keys::open);
     }
 }

@@ -23,14 +23,14 @@ import java.util.List;
  * channel and length, and when time passes. One byte for what to do, then what it needs.
  */
 public final class SequenceTarget {
-    private static final int MOST_PACKETS = 400;
+    private static final int MAX_PACKETS = 400;
     private static final Providers PROVIDERS = new Providers();
 
     private final Input input;
-    private final Victim victim;
+    private final LinkManagerHarness victim;
     private final int[] sequence = new int[2];
 
-    private SequenceTarget(Input input, Victim victim) {
+    private SequenceTarget(Input input, LinkManagerHarness victim) {
         this.input = input;
         this.victim = victim;
     }
@@ -38,9 +38,9 @@ public final class SequenceTarget {
     /** Called by the fuzzer. */
     public static void fuzzerTestOneInput(byte[] bytes) {
         Input input = new Input(bytes);
-        try (Victim victim = Victim.inClear()) {
+        try (LinkManagerHarness victim = LinkManagerHarness.unencrypted()) {
             SequenceTarget target = new SequenceTarget(input, victim);
-            for (int i = 0; i < MOST_PACKETS && input.hasMore(); i++) {
+            for (int i = 0; i < MAX_PACKETS && input.hasMore(); i++) {
                 target.step();
             }
             victim.check();
@@ -51,23 +51,34 @@ public final class SequenceTarget {
         int choice = input.nextByte();
         int from = choice >> 3 & 3;
         int host = Origin.host(from);
-        int side = host == Victim.TWO_LINKS ? 0 : 1;
+        int side = host == LinkManagerHarness.TWO_LINKS ? 0 : 1;
         switch (choice & 7) {
             case 0 ->
-                send(from, Victim.data(host, sequence[side] += input.nextByte(), 0, 1, 0, content(input.nextByte())));
+                send(
+                        from,
+                        LinkManagerHarness.data(
+                                host, sequence[side] += input.nextByte(), 0, 1, 0, content(input.nextByte())));
             case 1 -> {
                 // mostly the fragments of few messages, which may agree or not
                 sequence[side] += choice >> 5;
                 int count = input.nextByte();
                 send(
                         from,
-                        Victim.data(host, sequence[side], 0, count, input.nextByte(), content(input.nextByte() * 257)));
+                        LinkManagerHarness.data(
+                                host, sequence[side], 0, count, input.nextByte(), content(input.nextByte() * 257)));
             }
-            case 2 -> send(from, Victim.data(host, ++sequence[side], choice >> 5, 1, 0, input.next(input.nextByte())));
+            case 2 ->
+                send(
+                        from,
+                        LinkManagerHarness.data(
+                                host, ++sequence[side], choice >> 5, 1, 0, input.next(input.nextByte())));
             case 3 -> send(from, compressed(host, ++sequence[side], 1 + (choice >> 5) % 7));
             case 4 -> send(from, ping(host, choice >> 5));
             case 5 -> send(from, choice >> 5 < 5 ? pmtud(host, choice >> 5) : addition(host, choice >> 5));
-            case 6 -> send(from, channel(Victim.data(host, input.nextShort(), 0, 1, 0, content(1 + (choice >> 5)))));
+            case 6 ->
+                send(
+                        from,
+                        channel(LinkManagerHarness.data(host, input.nextShort(), 0, 1, 0, content(1 + (choice >> 5)))));
             default -> victim.pass(choice >> 5 == 0 ? 1500 : choice >> 5);
         }
     }
@@ -90,7 +101,7 @@ public final class SequenceTarget {
         CompressionProvider provider = PROVIDERS.compression(model);
         byte[] content = content(1 + input.nextShort());
         if (provider == null) {
-            return Victim.data(host, number, model, 1, 0, content);
+            return LinkManagerHarness.data(host, number, model, 1, 0, content);
         }
         ByteBuffer stream = ByteBuffer.allocateDirect(content.length + 1024);
         try (Compressor compressor = provider.newCompressor(1)) {
@@ -101,7 +112,7 @@ public final class SequenceTarget {
         if (changed.length > 0) {
             changed[input.nextByte() % changed.length] ^= (byte) input.nextByte();
         }
-        return Victim.data(host, number, model, 1, 0, Arrays.copyOf(changed, Math.max(1, changed.length)));
+        return LinkManagerHarness.data(host, number, model, 1, 0, Arrays.copyOf(changed, Math.max(1, changed.length)));
     }
 
     private byte[] ping(int host, int link) {
@@ -162,7 +173,7 @@ public final class SequenceTarget {
             case 0 -> ping(origin, 0);
             case 1 -> report(origin);
             default ->
-                Victim.data(
+                LinkManagerHarness.data(
                         origin,
                         input.nextByte(),
                         0,

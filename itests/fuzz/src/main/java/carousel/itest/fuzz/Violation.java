@@ -4,13 +4,13 @@ package carousel.itest.fuzz;
 public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    public Violation(String what) {
-        super(what);
+    public Violation(String description) {
+        super(description);
     }
 
-    public static void unless(boolean holds, String what) {
-        if (!holds) {
-            throw new Violation(what);
+    public static void require(boolean condition, String description) {
+        if (!condition) {
+            throw new Violation(description);
         }
     }
 }

@@ -39,14 +39,14 @@ public final class FrameTarget {
     public static void fuzzerTestOneInput(byte[] stream) {
         boolean isMalformed = hasMalformedFrame(Unpooled.wrappedBuffer(stream));
         EmbeddedChannel channel = new EmbeddedChannel();
-        Closings closings = new Closings();
+        CloseCounter closings = new CloseCounter();
         var unused = LinkChannel.of(channel, new ChannelInboundHandlerAdapter(), BACKLOG_BYTES, closings);
         int half = stream.length / 2;
         channel.writeInbound(
                 Unpooled.copiedBuffer(stream, 0, half), Unpooled.copiedBuffer(stream, half, stream.length - half));
-        Violation.unless(!isMalformed || !channel.isOpen(), "the connection stays open after a malformed frame");
+        Violation.require(!isMalformed || !channel.isOpen(), "the connection stays open after a malformed frame");
         channel.finishAndReleaseAll();
-        Violation.unless(closings.count == 1, "the end of the connection was reported " + closings.count + " times");
+        Violation.require(closings.count == 1, "the end of the connection was reported " + closings.count + " times");
     }
 
     private static boolean hasMalformedFrame(ByteBuf stream) {
@@ -63,7 +63,7 @@ public final class FrameTarget {
             }
             byte[] encoded = encode(frame);
             Frame again = FrameCodec.decode(Unpooled.wrappedBuffer(encoded).skipBytes(FrameCodec.LENGTH_BYTES));
-            Violation.unless(Arrays.equals(encoded, encode(again)), "a frame changes when it is encoded again");
+            Violation.require(Arrays.equals(encoded, encode(again)), "a frame changes when it is encoded again");
         }
         return false;
     }
@@ -74,7 +74,7 @@ public final class FrameTarget {
         return ByteBufUtil.getBytes(bytes);
     }
 
-    private static final class Closings implements LinkChannel.Listener {
+    private static final class CloseCounter implements LinkChannel.Listener {
         int count;
 
         @Override

@@ -16,7 +16,7 @@ class IpcCorpusTest {
     private static final Path RECORDINGS = Path.of("../recordings/src/main/resources/ipc");
 
     @Test
-    void storedInputsHold() throws IOException {
+    void storedInputsKeepTheInvariants() throws IOException {
         List<Path> inputs;
         try (Stream<Path> files = Files.list(CORPUS)) {
             inputs = files.sorted().toList();
@@ -28,7 +28,7 @@ class IpcCorpusTest {
     }
 
     @Test
-    void recordedRequestsHold() throws IOException {
+    void recordedRequestsKeepTheInvariants() throws IOException {
         Map<String, byte[]> seeds = IpcSeeds.read(RECORDINGS);
         assertTrue(seeds.size() > 20, seeds.size() + " seeds");
         seeds.forEach(IpcCorpusTest::run);

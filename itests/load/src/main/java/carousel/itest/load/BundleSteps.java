@@ -22,7 +22,7 @@ import org.osgi.framework.BundleListener;
  * what that brings about, {@code active NAME} and {@code gone NAME}. Names are symbolic ones.
  */
 public final class BundleSteps {
-    private static final long PATIENCE_SECONDS = 20;
+    private static final long TIMEOUT_SECONDS = 20;
 
     private final BundleContext context;
 
@@ -38,20 +38,21 @@ public final class BundleSteps {
      */
     public void take(List<String> steps) throws BundleException, IOException, InterruptedException {
         for (String step : steps) {
-            List<String> words = Arrays.asList(step.split(" ", -1));
-            String what = words.get(1);
-            switch (words.get(0)) {
-                case "stop" -> bundle(what).stop();
-                case "start" -> bundle(what).start();
-                case "uninstall" -> bundle(what).uninstall();
-                case "update" -> update(bundle(what), Path.of(words.get(2)));
+            List<String> arguments = Arrays.asList(step.split(" ", -1));
+            String description = arguments.get(1);
+            switch (arguments.get(0)) {
+                case "stop" -> bundle(description).stop();
+                case "start" -> bundle(description).start();
+                case "uninstall" -> bundle(description).uninstall();
+                case "update" -> update(bundle(description), Path.of(arguments.get(2)));
                 case "install" ->
-                    context.installBundle(Path.of(what).toUri().toString()).start();
-                case "drop" -> drop(Path.of(what), Path.of(words.get(2)));
-                case "remove" -> Files.delete(Path.of(what));
+                    context.installBundle(Path.of(description).toUri().toString())
+                            .start();
+                case "drop" -> drop(Path.of(description), Path.of(arguments.get(2)));
+                case "remove" -> Files.delete(Path.of(description));
                 case "active" ->
-                    await(step, () -> find(what).map(Bundle::getState).orElse(0) == Bundle.ACTIVE);
-                case "gone" -> await(step, () -> find(what).isEmpty());
+                    await(step, () -> find(description).map(Bundle::getState).orElse(0) == Bundle.ACTIVE);
+                case "gone" -> await(step, () -> find(description).isEmpty());
                 default -> throw new IllegalArgumentException("There is no step " + step);
             }
         }
@@ -64,10 +65,10 @@ public final class BundleSteps {
     }
 
     /** Moves the file into place, so that the directory never contains a partial jar. */
-    private static void drop(Path jar, Path place) throws IOException {
-        Path partial = place.resolveSibling("." + place.getFileName());
+    private static void drop(Path jar, Path target) throws IOException {
+        Path partial = target.resolveSibling("." + target.getFileName());
         Files.copy(jar, partial, StandardCopyOption.REPLACE_EXISTING);
-        Files.move(partial, place, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private Optional<Bundle> find(String name) {
@@ -80,17 +81,17 @@ public final class BundleSteps {
         return find(name).orElseThrow(() -> new IllegalStateException("There is no bundle " + name));
     }
 
-    private void await(String what, BooleanSupplier condition) throws InterruptedException {
+    private void await(String description, BooleanSupplier condition) throws InterruptedException {
         BundleListener listener = this::changed;
         context.addBundleListener(listener);
         try {
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
             synchronized (this) {
                 while (!condition.getAsBoolean()) {
                     long leftMillis = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
                     if (leftMillis <= 0) {
                         throw new IllegalStateException(
-                                "Timed out after " + PATIENCE_SECONDS + " s waiting until: " + what);
+                                "Timed out after " + TIMEOUT_SECONDS + " s waiting until: " + description);
                     }
                     wait(leftMillis);
                 }

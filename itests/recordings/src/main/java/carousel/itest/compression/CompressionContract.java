@@ -40,7 +40,7 @@ public abstract class CompressionContract {
     }
 
     @Test
-    void hasTheNameAndTheNumberOfTheModel() {
+    void reportsModelNameAndNumber() {
         assertEquals(traits.model(), provider.model());
         assertEquals(traits.modelNumber(), provider.modelNumber());
     }
@@ -62,7 +62,7 @@ public abstract class CompressionContract {
     }
 
     @Test
-    void messagesOfEverySizeAndKindComeBack() {
+    void roundTripsEverySizeAndKind() {
         Random random = new Random(traits.modelNumber());
         for (int level : traits.levels()) {
             try (Compressor compressor = provider.newCompressor(level);
@@ -103,7 +103,7 @@ public abstract class CompressionContract {
     }
 
     @Test
-    void whatRepeatsShrinks() {
+    void compressesRepetitiveData() {
         for (int level : traits.levels()) {
             try (Compressor compressor = provider.newCompressor(level)) {
                 assertTrue(compress(compressor, new byte[1400]).length < 100, () -> "zeros at level " + level);
@@ -115,7 +115,7 @@ public abstract class CompressionContract {
     }
 
     @Test
-    void levelsThatTheModelDoesNotHaveAreRefusedWithASentence() {
+    void rejectsUnsupportedLevelsWithMessage() {
         for (Map.Entry<Integer, String> refused : traits.refusedLevels().entrySet()) {
             int level = refused.getKey();
             assertEquals(
@@ -126,7 +126,7 @@ public abstract class CompressionContract {
     }
 
     @Test
-    void aResultThatDoesNotFitIsReportedAndTheNextOneIsGood() {
+    void reportsOutputOverflowAndRecovers() {
         byte[] message = SampleMessages.noise(2000, new Random(3));
         try (Compressor compressor = provider.newCompressor(traits.levels().get(0));
                 Decompressor decompressor = provider.newDecompressor()) {
@@ -149,7 +149,7 @@ public abstract class CompressionContract {
     }
 
     @Test
-    void aStreamOfMoreThanTheLargestMessageIsRefused() {
+    void rejectsStreamLargerThanMaxMessage() {
         try (Compressor compressor = provider.newCompressor(traits.levels().get(0));
                 Decompressor decompressor = provider.newDecompressor()) {
             for (int length : new int[] {LARGEST_MESSAGE_BYTES + 1, 70_000, 3_000_000}) {
@@ -162,7 +162,7 @@ public abstract class CompressionContract {
     }
 
     @Test
-    void cutStreamsAreRefused() {
+    void rejectsTruncatedStreams() {
         byte[] message = SampleMessages.text(1500);
         try (Compressor compressor = provider.newCompressor(traits.levels().get(0));
                 Decompressor decompressor = provider.newDecompressor()) {
@@ -234,7 +234,7 @@ public abstract class CompressionContract {
     }
 
     @Test
-    void workingMemoryIsKeptFromMessageToMessage() {
+    void reusesWorkingMemory() {
         ByteBuffer target = ByteBuffer.allocateDirect(2 * LARGEST_MESSAGE_BYTES);
         ByteBuffer direct = ByteBuffer.allocateDirect(2 * LARGEST_MESSAGE_BYTES);
         for (int level : traits.levels()) {
@@ -276,11 +276,11 @@ public abstract class CompressionContract {
     }
 
     /** Decompresses what may be anything, and sees that nothing else than the target was touched; empty when refused. */
-    private static byte[] decompressGuarded(Decompressor decompressor, byte[] stream, int roomBytes) {
-        byte[] memory = new byte[roomBytes + 2 * GUARD_BYTES];
+    private static byte[] decompressGuarded(Decompressor decompressor, byte[] stream, int capacityBytes) {
+        byte[] memory = new byte[capacityBytes + 2 * GUARD_BYTES];
         Arrays.fill(memory, GUARD);
         byte[] original = stream.clone();
-        ByteBuffer target = ByteBuffer.wrap(memory, GUARD_BYTES, roomBytes);
+        ByteBuffer target = ByteBuffer.wrap(memory, GUARD_BYTES, capacityBytes);
         ByteBuffer source = ByteBuffer.wrap(stream);
         boolean whole = decompressor.decompress(source, target);
         assertArrayEquals(original, stream);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs independent encoders and decoders such as {@code xz}. */
 public final class ExternalTool {
-    private static final int LONGEST_RUN_SECONDS = 60;
+    private static final int MAX_RUN_SECONDS = 60;
 
     private ExternalTool() {}
 
@@ -22,7 +22,7 @@ public final class ExternalTool {
         try {
             Files.write(in, input);
             Process process = start(in, out, command);
-            assertTrue(process.waitFor(LONGEST_RUN_SECONDS, TimeUnit.SECONDS), command[0] + " does not end");
+            assertTrue(process.waitFor(MAX_RUN_SECONDS, TimeUnit.SECONDS), command[0] + " does not end");
             assertEquals(0, process.exitValue(), command[0]);
             return Files.readAllBytes(out);
         } finally {

@@ -81,9 +81,9 @@ public record CapturedDatagrams(CryptoSettings settings, List<Datagram> datagram
         } else {
             header.put((byte) decoded.get("link").asInt());
         }
-        byte[] told = new byte[header.position()];
-        header.flip().get(told);
-        return told;
+        byte[] headerBytes = new byte[header.position()];
+        header.flip().get(headerBytes);
+        return headerBytes;
     }
 
     private static byte[] hex(JsonNode text) {

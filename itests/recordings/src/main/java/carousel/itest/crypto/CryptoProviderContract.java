@@ -61,7 +61,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("captures")
-    void whatLibknetSealedOpens(String name) throws IOException {
+    void decryptsLibknetPackets(String name) throws IOException {
         CapturedDatagrams capture = CapturedDatagrams.read(name);
         assertTrue(capture.datagrams().size() >= 10);
         try (PacketCrypto crypto = provider.newPacketCrypto(capture.settings())) {
@@ -79,7 +79,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void packetsOfEveryLengthComeBack(CryptoSettings settings) {
+    void roundTripsEveryPacketLength(CryptoSettings settings) {
         Random random = new Random(1);
         ByteBuffer sealed = ByteBuffer.allocateDirect(MAX_PACKET_BYTES + 200);
         try (PacketCrypto crypto = provider.newPacketCrypto(settings);
@@ -102,7 +102,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void theReferenceOpensWhatIsSealedAndTheOtherWayRound(CryptoSettings settings) throws GeneralSecurityException {
+    void interoperatesWithReference(CryptoSettings settings) throws GeneralSecurityException {
         ReferenceCrypto reference = new ReferenceCrypto(settings);
         Random random = new Random(2);
         try (PacketCrypto crypto = provider.newPacketCrypto(settings)) {
@@ -120,7 +120,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void theReferenceOpensEachOfPacketsThatAreSealedTogether(CryptoSettings settings) throws GeneralSecurityException {
+    void referenceDecryptsEachPacketOfBatch(CryptoSettings settings) throws GeneralSecurityException {
         ReferenceCrypto reference = new ReferenceCrypto(settings);
         Random random = new Random(4);
         Set<String> salts = new HashSet<>();
@@ -151,7 +151,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @ValueSource(ints = {128, 129, 160, 255, 256, 1024, 4095, 4096})
-    void keysOfEveryLengthAreTakenInFull(int keyBytes) throws GeneralSecurityException {
+    void usesAllBytesOfEveryKeyLength(int keyBytes) throws GeneralSecurityException {
         for (String hash : HASHES) {
             CryptoSettings settings = settings("aes256", hash, keyBytes);
             byte[] otherEnd = settings.key();
@@ -170,7 +170,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void anyChangeOfAPacketIsRefused(CryptoSettings settings) {
+    void rejectsModifiedPackets(CryptoSettings settings) {
         try (PacketCrypto crypto = provider.newPacketCrypto(settings)) {
             byte[] sealed = seal(crypto, new byte[40]);
             ByteBuffer plain = ByteBuffer.allocate(100).position(9);
@@ -194,7 +194,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void randomBytesAreRefused(CryptoSettings settings) {
+    void rejectsRandomBytes(CryptoSettings settings) {
         Random random = new Random(8);
         ByteBuffer plain = ByteBuffer.allocate(2000);
         try (PacketCrypto crypto = provider.newPacketCrypto(settings)) {
@@ -209,7 +209,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void piecesOfGoodPacketsPutTogetherAreRefused(CryptoSettings settings) {
+    void rejectsSplicedPackets(CryptoSettings settings) {
         Random random = new Random(9);
         try (PacketCrypto crypto = provider.newPacketCrypto(settings)) {
             byte[] first = seal(crypto, new byte[100]);
@@ -228,7 +228,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void authenticPacketsWithBadPaddingAreRefused(CryptoSettings settings) throws GeneralSecurityException {
+    void rejectsAuthenticPacketsWithBadPadding(CryptoSettings settings) throws GeneralSecurityException {
         ReferenceCrypto reference = new ReferenceCrypto(settings);
         if (!reference.isEncrypting()) {
             return;
@@ -265,7 +265,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void anyKindOfBufferWillDoAndIsLeftAsPromised(CryptoSettings settings) {
+    void supportsAllBufferTypesAndPositions(CryptoSettings settings) {
         byte[] packet = new byte[77];
         new Random(3).nextBytes(packet);
         try (PacketCrypto crypto = provider.newPacketCrypto(settings)) {
@@ -291,15 +291,15 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void aPlainBufferThatIsTooSmallIsNoError(CryptoSettings settings) {
+    void toleratesTooSmallOutputBuffer(CryptoSettings settings) {
         try (PacketCrypto crypto = provider.newPacketCrypto(settings)) {
             ByteBuffer small = ByteBuffer.allocate(40).position(1);
             ByteBuffer sealed = ByteBuffer.wrap(seal(crypto, new byte[40]));
             assertFalse(crypto.open(sealed, small));
             assertEquals(1, small.position());
             assertTrue(crypto.open(sealed, small.position(0)));
-            ByteBuffer noRoom = ByteBuffer.allocate(crypto.sealedBytes(40) - 1);
-            assertThrows(BufferOverflowException.class, () -> crypto.seal(ByteBuffer.allocate(40), noRoom));
+            ByteBuffer tooSmall = ByteBuffer.allocate(crypto.sealedBytes(40) - 1);
+            assertThrows(BufferOverflowException.class, () -> crypto.seal(ByteBuffer.allocate(40), tooSmall));
         }
     }
 
@@ -327,7 +327,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void closedItNeitherSealsNorOpens(CryptoSettings settings) {
+    void rejectsUseAfterClose(CryptoSettings settings) {
         PacketCrypto crypto = provider.newPacketCrypto(settings);
         byte[] sealed = seal(crypto, new byte[10]);
         crypto.close();
@@ -353,7 +353,7 @@ public abstract class CryptoProviderContract {
         "'', sha1",
         "aes128, ''"
     })
-    void whatIsNotThereIsRefusedByNameWithoutTheKey(String cipher, String hash) {
+    void rejectsUnknownAlgorithmWithoutRevealingKey(String cipher, String hash) {
         byte[] key = "secret".repeat(30).getBytes(StandardCharsets.US_ASCII);
         CryptoSettings settings = new CryptoSettings("openssl", cipher, hash, key);
         IllegalArgumentException refusal =
@@ -366,7 +366,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void theKeyIsInNoText(CryptoSettings settings) {
+    void neverPrintsKey(CryptoSettings settings) {
         PacketCrypto crypto = provider.newPacketCrypto(settings);
         assertHidesTheKey(crypto + " " + provider + " " + settings, settings.key());
         crypto.close();
@@ -412,7 +412,7 @@ public abstract class CryptoProviderContract {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void packetsLeaveNoGarbage(CryptoSettings settings) {
+    void doesNotAllocatePerPacket(CryptoSettings settings) {
         ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         ByteBuffer plain = ByteBuffer.allocateDirect(200);
         ByteBuffer sealed = ByteBuffer.allocateDirect(400);

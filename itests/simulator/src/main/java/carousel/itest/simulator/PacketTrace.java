@@ -12,7 +12,14 @@ final class PacketTrace {
     private long datagramNanos;
 
     void carried(
-            Trace trace, int from, int to, int link, byte[] packet, long nowNanos, long arrivalNanos, Trace.Fate fate) {
+            Trace trace,
+            int from,
+            int to,
+            int link,
+            byte[] packet,
+            long nowNanos,
+            long arrivalNanos,
+            Trace.DatagramOutcome fate) {
         ByteBuffer buffer = ByteBuffer.wrap(packet);
         if (Header.type(buffer, 0) != Header.TYPE_DATA || Data.isFragment(buffer, 0) || Data.channel(buffer, 0) != 0) {
             trace.linkPacket(from, to, link, KnetPacket.describe(buffer, 0, packet.length), fate);

@@ -175,25 +175,25 @@ public final class SimulatedNetwork {
         carried++;
         if (isLost(from.id(), to.id(), link, bytes)) {
             lost++;
-            traceCopy(from, to, link, bytes, time.nowNanos(), Trace.Fate.LOST);
+            traceCopy(from, to, link, bytes, time.nowNanos(), Trace.DatagramOutcome.LOST);
             return false;
         }
         int times = duplication > 0 && random.nextDouble() < duplication ? 1 + copies : 1;
         duplicated += times - 1;
         for (int i = 0; i < times; i++) {
-            send(from, to, link, bytes, i == 0 ? Trace.Fate.ARRIVES : Trace.Fate.DUPLICATED);
+            send(from, to, link, bytes, i == 0 ? Trace.DatagramOutcome.ARRIVES : Trace.DatagramOutcome.DUPLICATED);
         }
         return true;
     }
 
-    private void send(SimulatedNode from, SimulatedNode to, int link, byte[] bytes, Trace.Fate usual) {
-        Trace.Fate fate = usual;
+    private void send(SimulatedNode from, SimulatedNode to, int link, byte[] bytes, Trace.DatagramOutcome usual) {
+        Trace.DatagramOutcome fate = usual;
         long arrival = time.nowNanos() + delayShape.nanos(random, minDelayNanos, maxDelayNanos);
         long extraNanos = paths.extraDelayNanos(from.id(), to.id(), random);
         if (extraNanos > 0 || (reordering > 0 && random.nextDouble() < reordering)) {
             arrival += extraNanos > 0 ? extraNanos : (long) (random.nextDouble() * reorderNanos);
             late++;
-            fate = Trace.Fate.LATE;
+            fate = Trace.DatagramOutcome.LATE;
         } else {
             arrival = Math.max(arrival, lastArrivals[from.index][to.index]);
             lastArrivals[from.index][to.index] = arrival;
@@ -201,7 +201,7 @@ public final class SimulatedNetwork {
         boolean isDamaged = corruption > 0 && random.nextDouble() < corruption;
         if (isDamaged) {
             damaged++;
-            fate = Trace.Fate.DAMAGED;
+            fate = Trace.DatagramOutcome.DAMAGED;
         }
         if (link == NO_LINK_LAYER) {
             to.deliverAt(
@@ -213,7 +213,7 @@ public final class SimulatedNetwork {
     }
 
     private void traceCopy(
-            SimulatedNode from, SimulatedNode to, int link, byte[] bytes, long arrival, Trace.Fate fate) {
+            SimulatedNode from, SimulatedNode to, int link, byte[] bytes, long arrival, Trace.DatagramOutcome fate) {
         Trace observer = trace;
         if (observer != null && link == NO_LINK_LAYER) {
             observer.carried(from.id(), to.id(), bytes, arrival, fate);

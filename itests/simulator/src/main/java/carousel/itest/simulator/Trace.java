@@ -5,7 +5,7 @@ import carousel.api.totem.ConfigurationChange;
 /** Sees everything that happens, for logs and pictures. */
 public interface Trace {
     /** What becomes of a copy of a datagram on its way. */
-    enum Fate {
+    enum DatagramOutcome {
         /** It arrives. */
         ARRIVES,
         /** It arrives once more. */
@@ -24,10 +24,10 @@ public interface Trace {
      * @param datagram never changed; the same array for all copies
      * @param arrivalNanos when it arrives; the present for one that does not
      */
-    void carried(int from, int to, byte[] datagram, long arrivalNanos, Fate fate);
+    void carried(int from, int to, byte[] datagram, long arrivalNanos, DatagramOutcome fate);
 
     /** Called for a packet of the link layer that does not contain a whole Totem datagram, such as a ping. */
-    default void linkPacket(int from, int to, int link, String description, Fate fate) {}
+    default void linkPacket(int from, int to, int link, String description, DatagramOutcome fate) {}
 
     /** Something happened at a node, or to all for node 0. */
     void noted(int node, String what);

@@ -34,17 +34,17 @@ final class DeliveryCheck {
     private static final long START_MILLIS = 3000;
     private static final int REPLY_BYTES = 9;
 
-    private final Recording recording;
-    private final Seals seals;
+    private final KnetRecording recording;
+    private final RecordingCrypto seals;
     private final Providers providers;
     private final boolean toA;
     private final VirtualClock clock = new VirtualClock();
     private final VirtualLoop loop = new VirtualLoop(clock);
     private final VirtualNetwork network = new VirtualNetwork(clock, 0);
     private final List<Peer> peers = new ArrayList<>();
-    private final List<byte[]> answers = new ArrayList<>();
+    private final List<byte[]> responses = new ArrayList<>();
 
-    DeliveryCheck(Recording recording, Seals seals, Providers providers, boolean toA) {
+    DeliveryCheck(KnetRecording recording, RecordingCrypto seals, Providers providers, boolean toA) {
         this.recording = recording;
         this.seals = seals;
         this.providers = providers;
@@ -57,7 +57,7 @@ final class DeliveryCheck {
      * @param datagrams all of the recording
      * @param packets those of them that could be opened, by number
      */
-    void run(List<Datagram> datagrams, Map<Integer, Packet> packets) {
+    void run(List<RecordedDatagram> datagrams, Map<Integer, Packet> packets) {
         network.interfaceMtuBytes = 65_535;
         int id = recording.hostId(toA);
         int peerId = recording.hostId(!toA);
@@ -67,12 +67,12 @@ final class DeliveryCheck {
                 loop,
                 network,
                 providers.compressions(),
-                Seals.withCounterMode(providers.cryptos()))) {
+                RecordingCrypto.withCounterMode(providers.cryptos()))) {
             slots.forEach(node.knet()::setCrypto);
             if (!slots.isEmpty()) {
                 int first = firstSlot(datagrams);
                 node.knet().useCrypto(first);
-                node.knet().setClearTrafficAllowed(isClearAllowed(datagrams));
+                node.knet().setClearTrafficAllowed(isUnencryptedAllowed(datagrams));
             }
             node.knet().addHost(peerId, toA ? "B" : "A");
             for (int link : recording.links()) {
@@ -81,15 +81,15 @@ final class DeliveryCheck {
             }
             clock.runMillis(START_MILLIS);
             node.takeDelivered();
-            answers.clear();
+            responses.clear();
             feed(node, datagrams, packets);
         }
     }
 
-    private void feed(KnetNode node, List<Datagram> datagrams, Map<Integer, Packet> packets) {
+    private void feed(KnetNode node, List<RecordedDatagram> datagrams, Map<Integer, Packet> packets) {
         int peerId = recording.hostId(!toA);
         List<byte[]> delivered = new ArrayList<>();
-        for (Datagram datagram : datagrams) {
+        for (RecordedDatagram datagram : datagrams) {
             if (datagram.isFromA == toA || datagram.isDropped || datagram.isCut) {
                 continue;
             }
@@ -116,16 +116,17 @@ final class DeliveryCheck {
             } else {
                 compare(Mismatch.WHOLE_FILE, expected(), delivered);
             }
-            compareAnswers(datagrams, packets);
+            compareResponses(datagrams, packets);
         }
     }
 
     /** Every dropped packet is counted exactly once, whatever the reason. */
-    private static void checkDropped(Datagram datagram, boolean isNothingDelivered, long dropped) {
+    private static void checkDropped(RecordedDatagram datagram, boolean isNothingDelivered, long dropped) {
         boolean isData = datagram.isOfType("DATA");
         boolean isPartOfMessage = isData && datagram.field("frag_num") > 1;
         if (!isPartOfMessage && !datagram.isOfType("PING")) {
-            Mismatch.unlessEqual(datagram.number, "the number of counted drops", isNothingDelivered ? 1L : 0L, dropped);
+            Mismatch.requireEqual(
+                    datagram.number, "the number of counted drops", isNothingDelivered ? 1L : 0L, dropped);
         }
     }
 
@@ -154,7 +155,7 @@ final class DeliveryCheck {
     private List<JsonNode> expected() {
         List<JsonNode> expected = new ArrayList<>();
         for (JsonNode message : recording.root.get("delivered")) {
-            if (Fields.text(message, "at", Mismatch.WHOLE_FILE).equals(toA ? "A" : "B")) {
+            if (JsonFields.text(message, "at", Mismatch.WHOLE_FILE).equals(toA ? "A" : "B")) {
                 expected.add(message);
             }
         }
@@ -162,17 +163,17 @@ final class DeliveryCheck {
     }
 
     private static void compare(int datagram, List<JsonNode> expected, List<byte[]> delivered) {
-        Mismatch.unlessEqual(datagram, "the number of delivered messages", expected.size(), delivered.size());
+        Mismatch.requireEqual(datagram, "the number of delivered messages", expected.size(), delivered.size());
         for (int i = 0; i < delivered.size(); i++) {
-            Mismatch.unlessEqual(
+            Mismatch.requireEqual(
                     datagram,
                     "the length of delivered message " + (i + 1),
-                    Fields.number(expected.get(i), "length", datagram),
+                    JsonFields.number(expected.get(i), "length", datagram),
                     delivered.get(i).length);
-            Mismatch.unlessEqual(
+            Mismatch.requireEqual(
                     datagram,
                     "the hash of delivered message " + (i + 1),
-                    Fields.text(expected.get(i), "sha256", datagram),
+                    JsonFields.text(expected.get(i), "sha256", datagram),
                     Payloads.sha256(delivered.get(i)));
         }
     }
@@ -182,27 +183,27 @@ final class DeliveryCheck {
         List<RecordedMessage> messages = RecordedMessage.in(List.copyOf(packets.values())).stream()
                 .filter(message -> message.isFromA != toA && message.isComplete())
                 .toList();
-        Mismatch.unlessEqual(
+        Mismatch.requireEqual(
                 Mismatch.WHOLE_FILE, "the number of delivered messages", messages.size(), delivered.size());
         for (int i = 0; i < messages.size(); i++) {
             RecordedMessage message = messages.get(i);
-            Mismatch.unlessSame(
+            Mismatch.requireSameBytes(
                     message.first().number(), "the delivered message", message.content(providers), delivered.get(i));
             TotemHeader.check(message, delivered.get(i));
         }
     }
 
     /** Checks that this node sent the same replies as libknet. */
-    private void compareAnswers(List<Datagram> datagrams, Map<Integer, Packet> packets) {
-        for (Datagram datagram : datagrams) {
+    private void compareResponses(List<RecordedDatagram> datagrams, Map<Integer, Packet> packets) {
+        for (RecordedDatagram datagram : datagrams) {
             Packet packet = packets.get(datagram.number);
             if (datagram.isFromA != toA
                     || packet == null
                     || !(datagram.isOfType("PONG") || datagram.isOfType("PMTUD_REPLY"))) {
                 continue;
             }
-            boolean isAnswered = answers.stream().anyMatch(answer -> {
-                byte[] own = answer.clone();
+            boolean isAnswered = responses.stream().anyMatch(response -> {
+                byte[] own = response.clone();
                 own[Header.PAD1_OFFSET] = packet.plain()[Header.PAD1_OFFSET];
                 return Arrays.equals(own, packet.plain());
             });
@@ -213,24 +214,24 @@ final class DeliveryCheck {
     }
 
     /** A request of which only the beginning is recorded cannot be fed. */
-    private static boolean isRequestCut(List<Datagram> datagrams, Datagram answer) {
-        return answer.isOfType("PMTUD_REPLY")
+    private static boolean isRequestCut(List<RecordedDatagram> datagrams, RecordedDatagram response) {
+        return response.isOfType("PMTUD_REPLY")
                 && datagrams.stream()
                         .anyMatch(request -> request.isCut
-                                && request.isFromA != answer.isFromA
-                                && request.field("size") == answer.field("size"));
+                                && request.isFromA != response.isFromA
+                                && request.field("size") == response.field("size"));
     }
 
-    private int firstSlot(List<Datagram> datagrams) {
-        for (Datagram datagram : datagrams) {
-            if (datagram.isFromA == toA && datagram.slot != Datagram.UNKNOWN_SLOT) {
+    private int firstSlot(List<RecordedDatagram> datagrams) {
+        for (RecordedDatagram datagram : datagrams) {
+            if (datagram.isFromA == toA && datagram.slot != RecordedDatagram.UNKNOWN_SLOT) {
                 return datagram.slot;
             }
         }
         return recording.slots(toA).firstKey();
     }
 
-    private boolean isClearAllowed(List<Datagram> datagrams) {
+    private boolean isUnencryptedAllowed(List<RecordedDatagram> datagrams) {
         return recording.isScripted()
                 ? recording.root.path("rx_clear_traffic_allowed").asBoolean(true)
                 : datagrams.stream().anyMatch(datagram -> datagram.slot == 0);
@@ -270,13 +271,13 @@ final class DeliveryCheck {
             }
             ByteBuffer header = ByteBuffer.wrap(plain);
             switch (Header.type(header, 0)) {
-                case Header.TYPE_PING -> answer(Header.TYPE_PONG, header, plain, plain.length, slot);
-                case Header.TYPE_PMTUD -> answer(Header.TYPE_PMTUD_REPLY, header, plain, REPLY_BYTES, slot);
-                default -> answers.add(plain);
+                case Header.TYPE_PING -> response(Header.TYPE_PONG, header, plain, plain.length, slot);
+                case Header.TYPE_PMTUD -> response(Header.TYPE_PMTUD_REPLY, header, plain, REPLY_BYTES, slot);
+                default -> responses.add(plain);
             }
         }
 
-        private void answer(int type, ByteBuffer header, byte[] plain, int lengthBytes, int slot) {
+        private void response(int type, ByteBuffer header, byte[] plain, int lengthBytes, int slot) {
             Header.convertToResponse(header, 0, type, id);
             byte[] sealed = seals.seal(slot, Arrays.copyOf(plain, lengthBytes));
             link.send(ByteBuffer.wrap(sealed), sealed.length);

@@ -25,15 +25,15 @@ final class FormatCheck {
     private static final int LAST_COMPRESSION_MODEL = 7;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    private final Recording recording;
-    private final Seals seals;
+    private final KnetRecording recording;
+    private final RecordingCrypto seals;
     private final Providers providers;
     private final int headersBytes;
     private final List<Packet> requests = new ArrayList<>();
     private final List<Integer> probedMtusOfA = new ArrayList<>();
     private final List<Integer> probedMtusOfB = new ArrayList<>();
 
-    FormatCheck(Recording recording, Seals seals, Providers providers) {
+    FormatCheck(KnetRecording recording, RecordingCrypto seals, Providers providers) {
         this.recording = recording;
         this.seals = seals;
         this.providers = providers;
@@ -42,16 +42,16 @@ final class FormatCheck {
 
     /** Checks the next datagram. Returns null for one that is intentionally unreadable. */
     @Nullable
-    Packet check(Datagram datagram, List<Datagram> before) {
+    Packet check(RecordedDatagram datagram, List<RecordedDatagram> before) {
         if (datagram.decoded == null) {
             checkGarbage(datagram, before);
             return null;
         }
         Packet packet = open(datagram);
         if (datagram.plainBytes() >= 0) {
-            Mismatch.unlessEqual(datagram.number, "plain_len", datagram.plainBytes(), packet.plain().length);
+            Mismatch.requireEqual(datagram.number, "plain_len", datagram.plainBytes(), packet.plain().length);
         }
-        checkSealedAgain(packet);
+        checkReencrypted(packet);
         checkFields(packet);
         checkCompressionModel(packet);
         return packet;
@@ -77,14 +77,14 @@ final class FormatCheck {
      * libknet 1.25 may reply with a prefix of the encrypted request (knet-wire 10.1). A scripted peer may send
      * anything.
      */
-    private static void checkGarbage(Datagram datagram, List<Datagram> before) {
+    private static void checkGarbage(RecordedDatagram datagram, List<RecordedDatagram> before) {
         int source = datagram.prefixOf();
         if (source < 0) {
             return;
         }
-        for (Datagram request : before) {
+        for (RecordedDatagram request : before) {
             if (request.number == source) {
-                Mismatch.unlessSame(
+                Mismatch.requireSameBytes(
                         datagram.number,
                         "the beginning of datagram " + source,
                         datagram.bytes,
@@ -95,9 +95,9 @@ final class FormatCheck {
         throw new Mismatch(datagram.number, "it refers to datagram " + source + ", which does not precede it");
     }
 
-    private Packet open(Datagram datagram) {
+    private Packet open(RecordedDatagram datagram) {
         int slot = datagram.slot;
-        if (slot == Datagram.UNKNOWN_SLOT) {
+        if (slot == RecordedDatagram.UNKNOWN_SLOT) {
             slot = seals.isEmpty() ? 0 : seals.slotOf(datagram.bytes);
         }
         if (datagram.isCut) {
@@ -111,7 +111,7 @@ final class FormatCheck {
     }
 
     /** Only the start of a long encrypted probe is recorded, but its plaintext is known. */
-    private static byte[] rebuiltProbe(Datagram datagram) {
+    private static byte[] rebuiltProbe(RecordedDatagram datagram) {
         if (!datagram.isOfType("PMTUD")) {
             throw new Mismatch(datagram.number, "it is truncated but is not an MTU probe");
         }
@@ -122,17 +122,17 @@ final class FormatCheck {
         return plain;
     }
 
-    private void checkSealedAgain(Packet packet) {
+    private void checkReencrypted(Packet packet) {
         if (packet.slot() == 0) {
             return;
         }
-        Datagram datagram = packet.datagram();
-        for (byte[] sealed : seals.sealAgain(datagram.number, packet.slot(), packet.plain(), datagram.bytes)) {
+        RecordedDatagram datagram = packet.datagram();
+        for (byte[] sealed : seals.reencrypt(datagram.number, packet.slot(), packet.plain(), datagram.bytes)) {
             if (datagram.isCut) {
-                Mismatch.unlessEqual(datagram.number, "the encrypted length", datagram.lengthBytes, sealed.length);
-                Mismatch.unlessEqual(datagram.number, "the hash", datagram.sha256(), Payloads.sha256(sealed));
+                Mismatch.requireEqual(datagram.number, "the encrypted length", datagram.lengthBytes, sealed.length);
+                Mismatch.requireEqual(datagram.number, "the hash", datagram.sha256(), Payloads.sha256(sealed));
             }
-            Mismatch.unlessSame(
+            Mismatch.requireSameBytes(
                     datagram.number,
                     "the packet encrypted with the recorded salt",
                     datagram.bytes,
@@ -151,9 +151,9 @@ final class FormatCheck {
     }
 
     private void checkFields(Packet packet) {
-        Datagram datagram = packet.datagram();
+        RecordedDatagram datagram = packet.datagram();
         JsonNode decoded = Objects.requireNonNull(datagram.decoded);
-        String type = Fields.text(decoded, "type", datagram.number);
+        String type = JsonFields.text(decoded, "type", datagram.number);
         switch (type) {
             case "DATA" -> checkData(packet);
             case "PING", "PONG" -> checkPing(packet, type);
@@ -161,7 +161,8 @@ final class FormatCheck {
             default -> {
                 ByteBuffer header = ByteBuffer.wrap(packet.plain());
                 checkHeader(packet, header);
-                Mismatch.unlessEqual(datagram.number, "type", type, "0x" + Integer.toHexString(Header.type(header, 0)));
+                Mismatch.requireEqual(
+                        datagram.number, "type", type, "0x" + Integer.toHexString(Header.type(header, 0)));
             }
         }
     }
@@ -212,17 +213,17 @@ final class FormatCheck {
         ByteBuffer ping = ByteBuffer.wrap(bytes);
         checkHeader(packet, ping);
         check(packet, "link", Header.linkNumber(ping, 0));
-        Mismatch.unlessEqual(
+        Mismatch.requireEqual(
                 packet.number(), "tv_sec", (long) packet.datagram().field("tv_sec"), Ping.seconds(ping, 0));
-        Mismatch.unlessEqual(
+        Mismatch.requireEqual(
                 packet.number(), "tv_nsec", (long) packet.datagram().field("tv_nsec"), Ping.nanos(ping, 0));
         check(packet, "seq", Ping.sequence(ping, 0));
         check(packet, "timed", Ping.isTimed(ping, 0) ? 1 : 0);
         if (type.equals("PONG")) {
-            checkAnswer(packet, ping, Header.TYPE_PONG);
+            checkReply(packet, ping, Header.TYPE_PONG);
             return;
         }
-        Mismatch.unlessEqual(packet.number(), "the type byte", Header.TYPE_PING, Header.type(ping, 0));
+        Mismatch.requireEqual(packet.number(), "the type byte", Header.TYPE_PING, Header.type(ping, 0));
         requests.add(packet);
         byte[] written = new byte[Ping.LENGTH];
         ByteBuffer copy = ByteBuffer.wrap(written);
@@ -245,18 +246,18 @@ final class FormatCheck {
         check(packet, "size", MtuProbe.onWireBytes(pmtud, 0));
         check(packet, "fill_len", bytes.length - MtuProbe.HEADER_BYTES);
         if (type.equals("PMTUD_REPLY")) {
-            checkAnswer(packet, pmtud, Header.TYPE_PMTUD_REPLY);
+            checkReply(packet, pmtud, Header.TYPE_PMTUD_REPLY);
             return;
         }
-        Mismatch.unlessEqual(packet.number(), "the type byte", Header.TYPE_PMTUD, Header.type(pmtud, 0));
+        Mismatch.requireEqual(packet.number(), "the type byte", Header.TYPE_PMTUD, Header.type(pmtud, 0));
         requests.add(packet);
         int payloadBytes = packet.datagram().lengthBytes;
-        Mismatch.unlessEqual(
+        Mismatch.requireEqual(
                 packet.number(), "the size of the probe", MtuProbe.onWireBytes(pmtud, 0), payloadBytes + headersBytes);
         CryptoOverhead overhead = seals.overhead(packet.slot());
         int mtu = overhead.dataMtu(payloadBytes);
-        Mismatch.unlessEqual(packet.number(), "the plain length of the probe", bytes.length, mtu + Header.MAX_BYTES);
-        Mismatch.unlessEqual(
+        Mismatch.requireEqual(packet.number(), "the plain length of the probe", bytes.length, mtu + Header.MAX_BYTES);
+        Mismatch.requireEqual(
                 packet.number(),
                 "the encrypted length of the probe",
                 payloadBytes,
@@ -271,7 +272,7 @@ final class FormatCheck {
     }
 
     private static void check(Packet packet, String name, int own) {
-        Mismatch.unlessEqual(packet.number(), name, packet.datagram().field(name), own);
+        Mismatch.requireEqual(packet.number(), name, packet.datagram().field(name), own);
     }
 
     /** Padding bytes are arbitrary, and a scripted peer may send any version. */
@@ -281,24 +282,24 @@ final class FormatCheck {
         }
         written[Header.PAD1_OFFSET] = packet.plain()[Header.PAD1_OFFSET];
         written[Header.PAD2_OFFSET] = packet.plain()[Header.PAD2_OFFSET];
-        Mismatch.unlessSame(packet.number(), "the re-encoded packet", packet.plain(), written);
+        Mismatch.requireSameBytes(packet.number(), "the re-encoded packet", packet.plain(), written);
     }
 
     /** Checks that the recorded reply equals Carousel's reply to an earlier request. */
-    private void checkAnswer(Packet answer, ByteBuffer header, int type) {
+    private void checkReply(Packet response, ByteBuffer header, int type) {
         for (Packet request : requests) {
-            byte[] own = Arrays.copyOf(request.plain(), answer.plain().length);
+            byte[] own = Arrays.copyOf(request.plain(), response.plain().length);
             ByteBuffer packet = ByteBuffer.wrap(own);
             Header.convertToResponse(packet, 0, type, Header.node(header, 0));
             // a development node turns a 0 in this byte into 1 (knet-wire 1.4)
-            own[Header.PAD1_OFFSET] = answer.plain()[Header.PAD1_OFFSET];
-            if (request.datagram().isFromA != answer.datagram().isFromA && Arrays.equals(own, answer.plain())) {
+            own[Header.PAD1_OFFSET] = response.plain()[Header.PAD1_OFFSET];
+            if (request.datagram().isFromA != response.datagram().isFromA && Arrays.equals(own, response.plain())) {
                 return;
             }
         }
         // a capture of two daemons keeps only some of the pings
         if (!recording.isCorosync()) {
-            throw new Mismatch(answer.number(), "the reply matches no earlier request");
+            throw new Mismatch(response.number(), "the reply matches no earlier request");
         }
     }
 }

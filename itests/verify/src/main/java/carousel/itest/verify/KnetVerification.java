@@ -12,16 +12,16 @@ final class KnetVerification {
     private final Providers providers = new Providers();
 
     /** Returns the problems of a recording in the order found, or an empty list. */
-    List<String> verify(Recording recording) {
+    List<String> verify(KnetRecording recording) {
         List<String> wrong = new ArrayList<>();
-        List<Datagram> datagrams = new ArrayList<>();
+        List<RecordedDatagram> datagrams = new ArrayList<>();
         Map<Integer, Packet> packets = new LinkedHashMap<>();
         guarded(wrong, () -> {
-            Seals seals = new Seals(recording.slots(true));
+            RecordingCrypto seals = new RecordingCrypto(recording.slots(true));
             FormatCheck format = new FormatCheck(recording, seals, providers);
             for (JsonNode json : recording.root.get("datagrams")) {
                 guarded(wrong, () -> {
-                    Datagram datagram = new Datagram(json);
+                    RecordedDatagram datagram = new RecordedDatagram(json);
                     Packet packet = format.check(datagram, datagrams);
                     datagrams.add(datagram);
                     if (packet != null) {
@@ -47,7 +47,7 @@ final class KnetVerification {
         try {
             check.run();
         } catch (Mismatch e) {
-            wrong.add(e.sentence());
+            wrong.add(e.describe());
         } catch (RuntimeException e) {
             wrong.add("the check failed with " + e);
         }

@@ -11,20 +11,20 @@ final class Mismatch extends RuntimeException {
 
     private final int datagram;
 
-    Mismatch(int datagram, String what) {
-        super(what);
+    Mismatch(int datagram, String description) {
+        super(description);
         this.datagram = datagram;
     }
 
     /** Throws if two values differ. The message shows both. */
-    static void unlessEqual(int datagram, String name, Object recorded, Object own) {
+    static void requireEqual(int datagram, String name, Object recorded, Object own) {
         if (!recorded.equals(own)) {
             throw new Mismatch(datagram, name + " is " + recorded + " in the recording, " + own + " in Carousel");
         }
     }
 
     /** Throws if two packets differ. The message names the first differing byte. */
-    static void unlessSame(int datagram, String name, byte[] recorded, byte[] own) {
+    static void requireSameBytes(int datagram, String name, byte[] recorded, byte[] own) {
         int at = Arrays.mismatch(recorded, own);
         if (at >= 0) {
             throw new Mismatch(
@@ -39,7 +39,7 @@ final class Mismatch extends RuntimeException {
     }
 
     /** Returns the report line, without the file name. */
-    String sentence() {
+    String describe() {
         return (datagram == WHOLE_FILE ? "" : "datagram " + datagram + ": ") + getMessage();
     }
 }

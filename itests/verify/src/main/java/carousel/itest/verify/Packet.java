@@ -8,7 +8,7 @@ package carousel.itest.verify;
  * @param plain its bytes before sealing
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared as a record
-record Packet(Datagram datagram, int slot, byte[] plain) {
+record Packet(RecordedDatagram datagram, int slot, byte[] plain) {
     int number() {
         return datagram.number;
     }

@@ -13,15 +13,15 @@ final class Payloads {
 
     /** The bytes of a payload, checked against its length and hash. */
     static byte[] of(JsonNode payload) {
-        String id = Fields.text(payload, "id", Mismatch.WHOLE_FILE);
-        int length = Fields.number(payload, "length", Mismatch.WHOLE_FILE);
+        String id = JsonFields.text(payload, "id", Mismatch.WHOLE_FILE);
+        int length = JsonFields.number(payload, "length", Mismatch.WHOLE_FILE);
         byte[] bytes = payload.has("hex")
-                ? Fields.hex(payload, "hex", Mismatch.WHOLE_FILE)
+                ? JsonFields.hex(payload, "hex", Mismatch.WHOLE_FILE)
                 : generate(
-                        Fields.text(payload, "generator", Mismatch.WHOLE_FILE),
-                        Fields.number(payload, "seed", Mismatch.WHOLE_FILE),
+                        JsonFields.text(payload, "generator", Mismatch.WHOLE_FILE),
+                        JsonFields.number(payload, "seed", Mismatch.WHOLE_FILE),
                         length);
-        if (bytes.length != length || !sha256(bytes).equals(Fields.text(payload, "sha256", Mismatch.WHOLE_FILE))) {
+        if (bytes.length != length || !sha256(bytes).equals(JsonFields.text(payload, "sha256", Mismatch.WHOLE_FILE))) {
             throw new Mismatch(Mismatch.WHOLE_FILE, "payload " + id + " does not match its length and sha256");
         }
         return bytes;

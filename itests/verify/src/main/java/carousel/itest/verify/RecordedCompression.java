@@ -75,14 +75,14 @@ final class RecordedCompression implements CompressionProvider {
         target.get(start, own);
         try {
             if (modelNumber() == ZLIB) {
-                Mismatch.unlessEqual(datagram, "whether compression shrinks it", recorded != null, isShorter);
+                Mismatch.requireEqual(datagram, "whether compression shrinks it", recorded != null, isShorter);
                 if (recorded != null) {
-                    Mismatch.unlessSame(datagram, "the compressed stream", recorded, own);
+                    Mismatch.requireSameBytes(datagram, "the compressed stream", recorded, own);
                 }
             } else if (isShorter && !Arrays.equals(own, recorded)) {
                 byte[] message = new byte[source.remaining()];
                 source.get(source.position(), message);
-                Mismatch.unlessSame(
+                Mismatch.requireSameBytes(
                         datagram,
                         "the message after a round trip through " + model(),
                         message,

@@ -14,7 +14,7 @@ import java.util.Map;
 
 /** The data packets of one sequence number: fragments of a message, and the copies of them on several links. */
 final class RecordedMessage {
-    private static final int LONGEST_MESSAGE_BYTES = 65_536;
+    private static final int MAX_MESSAGE_BYTES = 65_536;
 
     final boolean isFromA;
     final int sequence;
@@ -86,7 +86,7 @@ final class RecordedMessage {
         if (provider == null) {
             throw new Mismatch(datagram, "no provider supports compression model " + model);
         }
-        ByteBuffer content = ByteBuffer.allocate(LONGEST_MESSAGE_BYTES);
+        ByteBuffer content = ByteBuffer.allocate(MAX_MESSAGE_BYTES);
         try (Decompressor decompressor = provider.newDecompressor()) {
             if (!decompressor.decompress(ByteBuffer.wrap(stream), content)) {
                 throw new Mismatch(datagram, "compression model " + provider.model() + " cannot decompress it");
@@ -105,16 +105,16 @@ final class RecordedMessage {
                 throw new Mismatch(
                         first().number(), "the fragments have " + mtu + " bytes, expected one of " + possibleMtus);
             }
-            Mismatch.unlessEqual(first().number(), "the number of fragments", count, (length + mtu - 1) / mtu);
+            Mismatch.requireEqual(first().number(), "the number of fragments", count, (length + mtu - 1) / mtu);
         } else if (possibleMtus.stream().allMatch(possible -> possible < mtu)) {
             throw new Mismatch(first().number(), "it has " + mtu + " bytes, but no fragments");
         }
         int expected = count > 1 ? 1 : 0;
         for (Map.Entry<Integer, Packet> fragment : fragments().entrySet()) {
-            Mismatch.unlessEqual(fragment.getValue().number(), "frag_seq", fragment.getKey(), expected++);
+            Mismatch.requireEqual(fragment.getValue().number(), "frag_seq", fragment.getKey(), expected++);
             int size = fragment.getValue().plain().length - Data.HEADER_BYTES;
             int full = fragment.getKey() < count ? mtu : length - (Math.max(count, 1) - 1) * mtu;
-            Mismatch.unlessEqual(fragment.getValue().number(), "the size of the fragment", size, full);
+            Mismatch.requireEqual(fragment.getValue().number(), "the size of the fragment", size, full);
         }
     }
 

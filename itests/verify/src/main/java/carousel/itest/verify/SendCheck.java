@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class SendCheck {
     private static final long START_MILLIS = 4000;
     private static final long SETTLE_MILLIS = 2000;
-    private static final long LONGEST_SEARCH_MILLIS = 3_600_000;
-    private static final long LONGEST_LINK_DOWN_MILLIS = 60_000;
+    private static final long MAX_SEARCH_MILLIS = 3_600_000;
+    private static final long MAX_LINK_DOWN_MILLIS = 60_000;
     private static final int FILLERS_PER_MILLISECOND = 32;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared as a record
@@ -53,7 +53,8 @@ final class SendCheck {
             compression = compression();
             List<CompressionProvider> compressions =
                     compression == null ? providers.compressions() : List.of(compression);
-            node = new KnetNode(settings(isA), loop, network, compressions, Seals.withCounterMode(providers.cryptos()));
+            node = new KnetNode(
+                    settings(isA), loop, network, compressions, RecordingCrypto.withCounterMode(providers.cryptos()));
             recording.slots(isA).forEach(node.knet()::setCrypto);
             slot = firstSlot(isA);
             node.knet().useCrypto(slot);
@@ -85,8 +86,8 @@ final class SendCheck {
         }
     }
 
-    private final Recording recording;
-    private final Seals seals;
+    private final KnetRecording recording;
+    private final RecordingCrypto seals;
     private final Providers providers;
     private final List<Packet> packets;
     private final VirtualClock clock = new VirtualClock();
@@ -95,7 +96,7 @@ final class SendCheck {
     private final List<Sent> sent = new ArrayList<>();
     private final List<RecordedMessage> messages;
 
-    SendCheck(Recording recording, Seals seals, Providers providers, List<Packet> packets) {
+    SendCheck(KnetRecording recording, RecordingCrypto seals, Providers providers, List<Packet> packets) {
         this.recording = recording;
         this.seals = seals;
         this.providers = providers;
@@ -128,8 +129,8 @@ final class SendCheck {
             takeDelivered(b);
             checkForcedPings(a);
             checkForcedPings(b);
-            Mismatch.unlessEqual(Mismatch.WHOLE_FILE, "messages sent to B", a.sentMessages, b.receivedMessages);
-            Mismatch.unlessEqual(Mismatch.WHOLE_FILE, "messages sent to A", b.sentMessages, a.receivedMessages);
+            Mismatch.requireEqual(Mismatch.WHOLE_FILE, "messages sent to B", a.sentMessages, b.receivedMessages);
+            Mismatch.requireEqual(Mismatch.WHOLE_FILE, "messages sent to A", b.sentMessages, a.receivedMessages);
         } finally {
             a.node.close();
             b.node.close();
@@ -145,7 +146,7 @@ final class SendCheck {
         for (boolean ofA : new boolean[] {true, false}) {
             List<JsonNode> payloads = new ArrayList<>();
             for (JsonNode payload : recording.root.path("payloads")) {
-                if (Fields.text(payload, "from", Mismatch.WHOLE_FILE).equals(ofA ? "A" : "B")) {
+                if (JsonFields.text(payload, "from", Mismatch.WHOLE_FILE).equals(ofA ? "A" : "B")) {
                     payloads.add(payload);
                 }
             }
@@ -154,19 +155,19 @@ final class SendCheck {
             if (recording.root.path("payloads").isEmpty()) {
                 continue;
             }
-            Mismatch.unlessEqual(
+            Mismatch.requireEqual(
                     Mismatch.WHOLE_FILE, "the number of messages of " + (ofA ? "A" : "B"), payloads.size(), own.size());
             for (int i = 0; i < own.size(); i++) {
                 RecordedMessage message = own.get(i);
-                Mismatch.unlessSame(
+                Mismatch.requireSameBytes(
                         message.first().number(),
                         "the payload " + payloads.get(i).path("id").asText(),
                         Payloads.of(payloads.get(i)),
                         message.content(providers));
-                Mismatch.unlessEqual(
+                Mismatch.requireEqual(
                         message.first().number(),
                         "channel",
-                        Fields.number(payloads.get(i), "channel", Mismatch.WHOLE_FILE),
+                        JsonFields.number(payloads.get(i), "channel", Mismatch.WHOLE_FILE),
                         Data.channel(message.header(), 0));
             }
         }
@@ -189,7 +190,7 @@ final class SendCheck {
         int recorded = recording.dataMtu(side.isA);
         int expected = recorded == 0 ? fullMtu(side.slot) : recorded;
         for (long waited = 0; side.node.knet().dataMtuBytes() != expected; waited += SETTLE_MILLIS) {
-            if (waited > LONGEST_SEARCH_MILLIS) {
+            if (waited > MAX_SEARCH_MILLIS) {
                 throw new Mismatch(
                         Mismatch.WHOLE_FILE,
                         "data MTU of node " + (side.isA ? "A" : "B") + " is " + expected + " in the recording, "
@@ -237,7 +238,7 @@ final class SendCheck {
         side.manualMtuBytes = seals.overhead(side.slot).encryptedBytes(wanted + Header.MAX_BYTES)
                 + VirtualNetwork.headersBytes(recording.isIpv6());
         side.node.knet().setPathMtu(KnetSettings.defaults(0).pmtudIntervalMillis(), side.manualMtuBytes);
-        Mismatch.unlessEqual(
+        Mismatch.requireEqual(
                 message.first().number(),
                 "the data MTU",
                 wanted,
@@ -253,7 +254,7 @@ final class SendCheck {
             if (link > message.first().datagram().link && side.node.isConnected(side.peer(), link)) {
                 network.disconnected.add(side.address(link).getAddress());
                 for (long waited = 0; side.node.isConnected(side.peer(), link); waited += SETTLE_MILLIS) {
-                    if (waited > LONGEST_LINK_DOWN_MILLIS) {
+                    if (waited > MAX_LINK_DOWN_MILLIS) {
                         throw new Mismatch(message.first().number(), "link " + link + " does not go down");
                     }
                     clock.runMillis(SETTLE_MILLIS);
@@ -307,15 +308,15 @@ final class SendCheck {
 
     private void compare(RecordedMessage message, Side side) {
         List<Packet> expected = message.packets();
-        Mismatch.unlessEqual(message.first().number(), "the number of packets", expected.size(), sent.size());
+        Mismatch.requireEqual(message.first().number(), "the number of packets", expected.size(), sent.size());
         for (int i = 0; i < expected.size(); i++) {
             Packet packet = expected.get(i);
-            Mismatch.unlessEqual(
+            Mismatch.requireEqual(
                     packet.number(),
                     "the destination",
                     VirtualNetwork.address(side.peer(), packet.datagram().link, recording.isIpv6()),
                     sent.get(i).to());
-            Mismatch.unlessEqual(
+            Mismatch.requireEqual(
                     packet.number(),
                     "the length on the wire",
                     packet.datagram().lengthBytes,
@@ -329,7 +330,7 @@ final class SendCheck {
             if (own == null) {
                 throw new Mismatch(packet.number(), "the packet that Carousel sent cannot be decrypted");
             }
-            Mismatch.unlessSame(packet.number(), "the sent packet", recorded, own);
+            Mismatch.requireSameBytes(packet.number(), "the sent packet", recorded, own);
         }
     }
 
@@ -340,7 +341,7 @@ final class SendCheck {
                         && packet.datagram().field("timed") == 0)
                 .map(packet -> packet.datagram().field("seq"))
                 .toList();
-        Mismatch.unlessEqual(Mismatch.WHOLE_FILE, "the numbers in forced pings", recorded, side.forcedPings);
+        Mismatch.requireEqual(Mismatch.WHOLE_FILE, "the numbers in forced pings", recorded, side.forcedPings);
     }
 
     private KnetSettings settings(boolean ofA) {
@@ -351,7 +352,7 @@ final class SendCheck {
     }
 
     private LinkPolicy policy() {
-        String policy = Fields.text(recording.root, "policy", Mismatch.WHOLE_FILE);
+        String policy = JsonFields.text(recording.root, "policy", Mismatch.WHOLE_FILE);
         return Arrays.stream(LinkPolicy.values())
                 .filter(known -> known.name().toLowerCase(Locale.ROOT).equals(policy))
                 .findFirst()
@@ -362,9 +363,9 @@ final class SendCheck {
         JsonNode compress = recording.root.path("compress");
         return compress.isObject()
                 ? new CompressionSettings(
-                        Fields.text(compress, "model", Mismatch.WHOLE_FILE),
-                        Fields.number(compress, "threshold", Mismatch.WHOLE_FILE),
-                        Fields.number(compress, "level", Mismatch.WHOLE_FILE))
+                        JsonFields.text(compress, "model", Mismatch.WHOLE_FILE),
+                        JsonFields.number(compress, "threshold", Mismatch.WHOLE_FILE),
+                        JsonFields.number(compress, "level", Mismatch.WHOLE_FILE))
                 : null;
     }
 

@@ -24,10 +24,10 @@ final class TotemHeader {
         }
         int datagram = message.first().number();
         ByteBuffer header = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
-        Mismatch.unlessEqual(
+        Mismatch.requireEqual(
                 datagram,
                 "totem magic",
-                Fields.text(totem, "magic", datagram),
+                JsonFields.text(totem, "magic", datagram),
                 String.format("%04x", header.getShort(0) & 0xffff));
         check(datagram, totem, "version", header.get(VERSION_OFFSET));
         check(datagram, totem, "type", header.get(TYPE_OFFSET));
@@ -35,10 +35,10 @@ final class TotemHeader {
         check(datagram, totem, "target_nodeid", header.getInt(TARGET_OFFSET));
         check(datagram, totem, "length", content.length);
         ByteBuffer data = message.header();
-        Mismatch.unlessEqual(datagram, "bcast", Data.isBroadcast(data, 0), header.getInt(TARGET_OFFSET) == 0);
+        Mismatch.requireEqual(datagram, "bcast", Data.isBroadcast(data, 0), header.getInt(TARGET_OFFSET) == 0);
     }
 
     private static void check(int datagram, JsonNode totem, String name, int own) {
-        Mismatch.unlessEqual(datagram, "totem " + name, Fields.number(totem, name, datagram), own);
+        Mismatch.requireEqual(datagram, "totem " + name, JsonFields.number(totem, name, datagram), own);
     }
 }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 final class UnusableFileException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    UnusableFileException(Path file, String what) {
-        super(file + ": " + what);
+    UnusableFileException(Path file, String description) {
+        super(file + ": " + description);
     }
 }

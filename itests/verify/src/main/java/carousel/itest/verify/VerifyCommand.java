@@ -22,7 +22,7 @@ abstract class VerifyCommand implements Callable<Integer> {
     private static final int WRONG_USE = 2;
 
     @Parameters(paramLabel = "DIR", description = "directory with the *.json files to verify")
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -46,8 +46,8 @@ abstract class VerifyCommand implements Callable<Integer> {
     abstract int verify(List<Path> files, PrintWriter out) throws UnusableFileException, IOException;
 
     /** Returns the error for a directory without suitable files. */
-    final UnusableFileException nothing(String what) {
-        return new UnusableFileException(folder, what);
+    final UnusableFileException noInputs(String description) {
+        return new UnusableFileException(directory, description);
     }
 
     /** Prints the first problem of a file. */
@@ -58,10 +58,10 @@ abstract class VerifyCommand implements Callable<Integer> {
     }
 
     private List<Path> jsonFiles() throws UnusableFileException, IOException {
-        if (!Files.isDirectory(folder)) {
-            throw new UnusableFileException(folder, "no such directory");
+        if (!Files.isDirectory(directory)) {
+            throw new UnusableFileException(directory, "no such directory");
         }
-        try (Stream<Path> entries = Files.list(folder)) {
+        try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(file -> file.toString().endsWith(".json"))
                     .sorted()
                     .toList();

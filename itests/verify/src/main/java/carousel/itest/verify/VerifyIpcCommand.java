@@ -51,7 +51,7 @@ public final class VerifyIpcCommand extends VerifyCommand {
             }
         }
         if (files == 0) {
-            throw nothing("the directory contains no IPC recordings");
+            throw noInputs("the directory contains no IPC recordings");
         }
         out.println(files + " files, " + messages + " messages, " + failed + " failed");
         return failed;

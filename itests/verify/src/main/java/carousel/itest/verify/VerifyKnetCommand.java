@@ -31,13 +31,13 @@ public final class VerifyKnetCommand extends VerifyCommand {
     @Override
     int verify(List<Path> files, PrintWriter out) throws UnusableFileException, IOException {
         if (files.isEmpty()) {
-            throw nothing("the directory contains no *.json files");
+            throw noInputs("the directory contains no *.json files");
         }
         KnetVerification verification = new KnetVerification();
         int packets = 0;
         int failed = 0;
         for (Path file : files) {
-            Recording recording = Recording.read(file);
+            KnetRecording recording = KnetRecording.read(file);
             packets += recording.datagramCount();
             List<String> wrong = verification.verify(recording);
             if (!wrong.isEmpty()) {

@@ -1,8 +1,8 @@
 package carousel.itest.verify;
 
 import carousel.api.maglev.DataPlane;
+import carousel.itest.verify.maglev.ChainedPlanes;
 import carousel.itest.verify.maglev.MaglevVectors;
-import carousel.itest.verify.maglev.NodePlanes;
 import carousel.service.maglev.internal.plane.MemoryPlane;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,7 +44,7 @@ public final class VerifyMaglevCommand extends VerifyCommand {
         if (!isInKernel) {
             return verify(jsonFiles, out, () -> new MemoryPlane(System::nanoTime));
         }
-        try (NodePlanes planes = new NodePlanes()) { // one for all, since loading takes long
+        try (ChainedPlanes planes = new ChainedPlanes()) { // one for all, since loading takes long
             return verify(jsonFiles, out, () -> planes);
         }
     }
@@ -71,7 +71,7 @@ public final class VerifyMaglevCommand extends VerifyCommand {
             }
         }
         if (files == 0) {
-            throw nothing("the directory contains no load balancer vectors");
+            throw noInputs("the directory contains no load balancer vectors");
         }
         out.println(files + " files, " + cases + " cases, " + failed + " failed");
         return failed;

@@ -25,7 +25,7 @@ class DamageTest {
     private static final int SEQUENCE_OFFSET = 7;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     static Stream<Arguments> damages() {
         return Stream.of(
@@ -110,7 +110,7 @@ class DamageTest {
                         "garbage of libknet",
                         "crypto-enable",
                         "the beginning of datagram",
-                        whole(d -> d.has("prefix_of"), hex(5))),
+                        unfragmented(d -> d.has("prefix_of"), hex(5))),
                 damage(
                         "a delivered message",
                         "clear-fragments",
@@ -124,9 +124,9 @@ class DamageTest {
                         "a lost fragment",
                         "clear-fragments",
                         "",
-                        whole(d -> isFragment(d, 2), d -> d.put("dropped_by_relay", true))),
+                        unfragmented(d -> isFragment(d, 2), d -> d.put("dropped_by_relay", true))),
                 damage("fragments of another size", "clear-fragments", "", d -> d.put("interface_mtu", 1400)),
-                damage("a compressed stream", "compress-zlib-6", "", whole(DamageTest::isCompressed, hex(30))),
+                damage("a compressed stream", "compress-zlib-6", "", unfragmented(DamageTest::isCompressed, hex(30))),
                 damage(
                         "the level",
                         "compress-zlib-9",
@@ -141,7 +141,7 @@ class DamageTest {
                         "a link",
                         "links-rr",
                         "the destination",
-                        whole(
+                        unfragmented(
                                 d -> d.path("decoded").path("type").asText().equals("DATA"),
                                 d -> d.put("link", 1 - d.get("link").asInt()))),
                 damage("the policy", "links-active", "the number of packets", d -> d.put("policy", "passive")),
@@ -156,7 +156,7 @@ class DamageTest {
                         "what a duplicate delivers",
                         "rx-dedup",
                         "the number of delivered messages",
-                        whole(
+                        unfragmented(
                                 d -> d.path("delivers").isEmpty()
                                         && d.path("decoded")
                                                 .path("type")
@@ -170,7 +170,7 @@ class DamageTest {
                         "a Totem message",
                         "corosync-clear",
                         "totem type",
-                        whole(
+                        unfragmented(
                                 d -> d.path("decoded").has("totem"),
                                 d -> ((ObjectNode) d.get("decoded").get("totem")).put("type", 5))));
     }
@@ -181,8 +181,8 @@ class DamageTest {
         ObjectNode root = (ObjectNode)
                 MAPPER.readTree(Run.RECORDINGS.resolve(file + ".json").toFile());
         damage.accept(root);
-        MAPPER.writeValue(folder.resolve(file + ".json").toFile(), root);
-        Run run = Run.of(folder.toString());
+        MAPPER.writeValue(directory.resolve(file + ".json").toFile(), root);
+        Run run = Run.of(directory.toString());
         assertEquals(1, run.status(), run::toString);
         assertEquals(2, run.output().size(), run::toString);
         assertTrue(run.output().get(0).startsWith(file + ".json: "), run::toString);
@@ -196,10 +196,11 @@ class DamageTest {
 
     /** Changes the first datagram of a type. */
     private static Consumer<ObjectNode> first(String type, Consumer<ObjectNode> change) {
-        return whole(datagram -> datagram.path("decoded").path("type").asText().equals(type), change);
+        return unfragmented(
+                datagram -> datagram.path("decoded").path("type").asText().equals(type), change);
     }
 
-    private static Consumer<ObjectNode> whole(Predicate<ObjectNode> wanted, Consumer<ObjectNode> change) {
+    private static Consumer<ObjectNode> unfragmented(Predicate<ObjectNode> wanted, Consumer<ObjectNode> change) {
         return root -> {
             for (int i = 0; i < root.get("datagrams").size(); i++) {
                 ObjectNode datagram = (ObjectNode) root.get("datagrams").get(i);

@@ -17,10 +17,10 @@ class VerifyIpcCommandTest {
     private static final Path RECORDINGS = Path.of("../recordings/src/main/resources/ipc");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void everyExchangeHolds() {
+    void acceptsAllRecordings() {
         Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), RECORDINGS.toString());
         assertEquals("", outcome.errors());
         assertEquals(List.of("23 files, 1086 messages, 0 failed"), outcome.output());
@@ -38,39 +38,40 @@ class VerifyIpcCommandTest {
     void measuresNonAsciiStringsInBytes(String file, String ascii, String replacement) throws IOException {
         String json = Files.readString(RECORDINGS.resolve(file + ".json"));
         assertTrue(json.contains(ascii), "the recording has no " + ascii);
-        Files.writeString(folder.resolve(file + ".json"), json.replace(ascii, replacement));
-        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), folder.toString());
+        Files.writeString(directory.resolve(file + ".json"), json.replace(ascii, replacement));
+        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), directory.toString());
         assertEquals(0, outcome.status(), outcome::toString);
     }
 
     @Test
-    void aMissingFolderIsNamed() {
+    void reportsMissingDirectory() {
         Outcome outcome = Outcome.of(
-                VerifyIpcCommand.commandLine(), folder.resolve("nowhere").toString());
+                VerifyIpcCommand.commandLine(), directory.resolve("nowhere").toString());
         assertEquals(2, outcome.status());
         assertTrue(outcome.errors().contains("nowhere: no such directory"), outcome.errors());
     }
 
     @Test
-    void aFolderWithoutExchangesIsNamed() throws IOException {
-        Files.copy(RECORDINGS.resolve("structs.json"), folder.resolve("structs.json"));
-        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), folder.toString());
+    void reportsDirectoryWithoutRecordings() throws IOException {
+        Files.copy(RECORDINGS.resolve("structs.json"), directory.resolve("structs.json"));
+        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), directory.toString());
         assertEquals(2, outcome.status());
-        assertTrue(outcome.errors().contains(folder + ": the directory contains no IPC recordings"), outcome.errors());
+        assertTrue(
+                outcome.errors().contains(directory + ": the directory contains no IPC recordings"), outcome.errors());
     }
 
     @Test
-    void whatIsNoJsonIsNamedWithItsPlace() throws IOException {
-        Files.writeString(folder.resolve("broken.json"), "{\n \"records\": [\n oops\n]}");
-        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), folder.toString());
+    void reportsPositionOfInvalidJson() throws IOException {
+        Files.writeString(directory.resolve("broken.json"), "{\n \"records\": [\n oops\n]}");
+        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), directory.toString());
         assertEquals(2, outcome.status());
         assertTrue(outcome.errors().contains("broken.json: line 3, column"), outcome.errors());
     }
 
     @Test
-    void bytesThatAreNoneAreNamedWithTheirRecord() throws IOException {
-        Files.writeString(folder.resolve("odd.json"), "{\"records\": [{\"msg\": \"REQ_GET\", \"hex\": \"0g\"}]}");
-        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), folder.toString());
+    void reportsRecordWithInvalidBytes() throws IOException {
+        Files.writeString(directory.resolve("odd.json"), "{\"records\": [{\"msg\": \"REQ_GET\", \"hex\": \"0g\"}]}");
+        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), directory.toString());
         assertEquals(2, outcome.status());
         assertTrue(outcome.errors().contains("odd.json: record 0: "), outcome.errors());
     }
@@ -90,11 +91,11 @@ class VerifyIpcCommandTest {
         "events-cpg-two-nodes, ffffffff0000000018000000, fdffffff0000000018000000,"
                 + " is rejected by Carousel: its first message has the id -3"
     })
-    void whatDiffersIsNamed(String file, String recorded, String changed, String expected) throws IOException {
+    void reportsDifferences(String file, String recorded, String changed, String expected) throws IOException {
         String json = Files.readString(RECORDINGS.resolve(file + ".json"));
         assertTrue(json.contains(recorded), "the recording has no " + recorded);
-        Files.writeString(folder.resolve(file + ".json"), json.replace(recorded, changed));
-        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), folder.toString());
+        Files.writeString(directory.resolve(file + ".json"), json.replace(recorded, changed));
+        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), directory.toString());
         assertEquals(1, outcome.status());
         assertTrue(outcome.output().get(0).startsWith(file + ".json: record "), outcome.output()::toString);
         assertTrue(outcome.output().get(0).contains(expected), outcome.output()::toString);

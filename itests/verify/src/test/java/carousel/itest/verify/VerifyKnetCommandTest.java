@@ -14,10 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the command with all libknet recordings and with usage errors. */
 class VerifyKnetCommandTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void everyRecordingHolds() throws IOException {
+    void acceptsAllRecordings() throws IOException {
         long files;
         try (Stream<Path> recordings = Files.list(Run.RECORDINGS)) {
             files = recordings.count();
@@ -29,38 +29,38 @@ class VerifyKnetCommandTest {
     }
 
     @Test
-    void aMissingFolderIsNamed() {
-        Run run = Run.of(folder.resolve("nowhere").toString());
+    void reportsMissingDirectory() {
+        Run run = Run.of(directory.resolve("nowhere").toString());
         assertEquals(2, run.status());
         assertTrue(run.errors().contains("nowhere: no such directory"), run.errors());
         assertEquals(List.of(), run.output());
     }
 
     @Test
-    void anEmptyFolderIsNamed() {
-        Run run = Run.of(folder.toString());
+    void reportsEmptyDirectory() {
+        Run run = Run.of(directory.toString());
         assertEquals(2, run.status());
-        assertTrue(run.errors().contains(folder + ": the directory contains no *.json files"), run.errors());
+        assertTrue(run.errors().contains(directory + ": the directory contains no *.json files"), run.errors());
     }
 
     @Test
-    void whatIsNoJsonIsNamedWithItsPlace() throws IOException {
-        Files.writeString(folder.resolve("broken.json"), "{\n \"format\": \"knet-vector-1\",\n oops\n}");
-        Run run = Run.of(folder.toString());
+    void reportsPositionOfInvalidJson() throws IOException {
+        Files.writeString(directory.resolve("broken.json"), "{\n \"format\": \"knet-vector-1\",\n oops\n}");
+        Run run = Run.of(directory.toString());
         assertEquals(2, run.status());
         assertTrue(run.errors().contains("broken.json: line 3, column"), run.errors());
     }
 
     @Test
-    void jsonOfAnotherFormatIsNamed() throws IOException {
-        Files.writeString(folder.resolve("other.json"), "{\"format\": \"something\"}");
-        Run run = Run.of(folder.toString());
+    void reportsUnknownFormat() throws IOException {
+        Files.writeString(directory.resolve("other.json"), "{\"format\": \"something\"}");
+        Run run = Run.of(directory.toString());
         assertEquals(2, run.status());
         assertTrue(run.errors().contains("other.json: \"format\" is not knet-vector-1"), run.errors());
     }
 
     @Test
-    void theFolderHasToBeGiven() {
+    void requiresDirectoryArgument() {
         Run run = Run.of();
         assertEquals(2, run.status());
         assertTrue(run.errors().contains("DIR"), run.errors());

@@ -18,10 +18,10 @@ class VerifyMaglevCommandTest {
     private static final Path VECTORS = Path.of("../recordings/src/main/resources/maglev");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void everyCaseHolds() {
+    void acceptsAllVectors() {
         Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), VECTORS.toString());
         assertEquals("", outcome.errors());
         assertEquals(List.of("4 files, 41 cases, 0 failed"), outcome.output());
@@ -29,7 +29,7 @@ class VerifyMaglevCommandTest {
     }
 
     @Test
-    void everyCaseHoldsInTheKernel() {
+    void acceptsAllVectorsInKernel() {
         Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), "--kernel", VECTORS.toString());
         assumeFalse(outcome.errors().contains("libbpf is not available"), outcome.errors());
         assumeFalse(outcome.errors().contains("The kernel rejected the XDP program"), outcome.errors());
@@ -39,19 +39,19 @@ class VerifyMaglevCommandTest {
     }
 
     @Test
-    void folderWithoutVectorsIsNamed() throws IOException {
-        Files.writeString(folder.resolve("other.json"), "{\"format\": \"other\"}");
-        Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), folder.toString());
+    void reportsDirectoryWithoutVectors() throws IOException {
+        Files.writeString(directory.resolve("other.json"), "{\"format\": \"other\"}");
+        Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), directory.toString());
         assertEquals(2, outcome.status());
         assertTrue(
-                outcome.errors().contains(folder + ": the directory contains no load balancer vectors"),
+                outcome.errors().contains(directory + ": the directory contains no load balancer vectors"),
                 outcome.errors());
     }
 
     @Test
-    void whatIsNoJsonIsNamedWithItsPlace() throws IOException {
-        Files.writeString(folder.resolve("broken.json"), "{\n \"cases\": [\n oops\n]}");
-        Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), folder.toString());
+    void reportsPositionOfInvalidJson() throws IOException {
+        Files.writeString(directory.resolve("broken.json"), "{\n \"cases\": [\n oops\n]}");
+        Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), directory.toString());
         assertEquals(2, outcome.status());
         assertTrue(outcome.errors().contains("broken.json: line 3"), outcome.errors());
     }
@@ -66,11 +66,11 @@ class VerifyMaglevCommandTest {
                 + " 'case 0 (SYN 0): the packet is '",
         "tables, e4fc4d43fe, f4fc4d43fe, case 0 (six of equal weight): the digest is e4fc4d43fe"
     })
-    void whatDiffersIsNamed(String file, String given, String changed, String expected) throws IOException {
+    void reportsDifferences(String file, String given, String changed, String expected) throws IOException {
         String json = Files.readString(VECTORS.resolve(file + ".json"));
         assertTrue(json.contains(given), "the file has no " + given);
-        Files.writeString(folder.resolve(file + ".json"), json.replace(given, changed));
-        Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), folder.toString());
+        Files.writeString(directory.resolve(file + ".json"), json.replace(given, changed));
+        Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), directory.toString());
         assertEquals(1, outcome.status());
         assertTrue(outcome.output().get(0).startsWith(file + ".json: " + expected), outcome.output()::toString);
     }

@@ -109,7 +109,7 @@ class HostNamesTest {
                 + nodelist(
                         " node {\n nodeid: 1\n ring0_addr: 10.0.0.1\n }\n node {\n nodeid: 2\n ring0_addr: 10.0.0.2\n }\n");
         Files.writeString(fixture.file(), text);
-        CorosyncConfigurationReader reader = fixture.reader(fixture.host.with(new Nobody()));
+        CorosyncConfigurationReader reader = fixture.reader(fixture.host.with(new EmptyResolver()));
         assertEquals(2, reader.read(fixture.file(), null).local().nodeId());
     }
 
@@ -117,7 +117,7 @@ class HostNamesTest {
     void keyChangeKeepsResolvedAddresses() throws Exception {
         fixture.host.name("two", "10.0.0.2");
         ClusterConfiguration running = fixture.read(WITH_TWO);
-        CorosyncConfigurationReader reader = fixture.reader(fixture.host.with(new Nobody()));
+        CorosyncConfigurationReader reader = fixture.reader(fixture.host.with(new EmptyResolver()));
         ReloadPlan plan = reader.draft(running, null, "totem.token", CmapValue.unsigned32(2000))
                 .plan(running)
                 .orElseThrow();
@@ -126,7 +126,7 @@ class HostNamesTest {
     }
 
     /** A resolver that must not be asked. */
-    private static final class Nobody implements HostNames {
+    private static final class EmptyResolver implements HostNames {
         @Override
         public List<InetAddress> addresses(String name) {
             throw new AssertionError(name);

@@ -120,7 +120,7 @@ class ConfigurationChangesTest implements ConfigurationChanges.Source, Configura
     }
 
     @Override
-    public void changed(ReloadPlan change, BiConsumer<ClusterService, ReloadPlan> tell) {
+    public void changed(ReloadPlan change, BiConsumer<ClusterService, ReloadPlan> notifier) {
         log.add("changed");
     }
 

@@ -42,7 +42,7 @@ class CfgIpcSessionTest {
             new CfgIpcSession(cfg, CompletableFuture.completedFuture(1), wireVersion, client);
 
     private static final class FakeCfg implements Cfg {
-        private final List<String> asked = new ArrayList<>();
+        private final List<String> requested = new ArrayList<>();
         private CompletableFuture<Void> result = CompletableFuture.allOf();
         private @Nullable ShutdownListener tracker;
         int left;
@@ -53,7 +53,7 @@ class CfgIpcSessionTest {
         }
 
         private CompletableFuture<Void> sendRequest(String what) {
-            asked.add(what);
+            requested.add(what);
             return result;
         }
 
@@ -162,14 +162,14 @@ class CfgIpcSessionTest {
                         "reopen",
                         "kill 99 no such node",
                         "shutdown REQUEST"),
-                cfg.asked);
+                cfg.requested);
         assertEquals(List.of("12 1", "0 1", "16 1", "11 1", "14 1", "15 1", "8 1", "9 1"), client.taken());
     }
 
     @Test
     void treatsNodeZeroAsLocalNode() {
         sendRequest(FakeClient.request(CfgRequests.ADDRESSES, 24));
-        assertEquals(List.of("addresses 1"), cfg.asked);
+        assertEquals(List.of("addresses 1"), cfg.requested);
         assertEquals(10, client.last().get(32));
     }
 
@@ -213,7 +213,7 @@ class CfgIpcSessionTest {
                 FakeClient.request(CfgRequests.NODE_STATUS, 32).putInt(16, 1).putInt(24, 2));
         sendRequest(FakeClient.request(CfgRequests.REENABLE, 16));
         assertEquals(List.of("16 19", "1 19"), client.taken());
-        assertEquals(List.of(), cfg.asked);
+        assertEquals(List.of(), cfg.requested);
     }
 
     @Test
@@ -221,7 +221,7 @@ class CfgIpcSessionTest {
         sendRequest(FakeClient.request(CfgRequests.KILL_NODE, 288).putShort(24, (short) 257));
         sendRequest(FakeClient.request(CfgRequests.SHUT_DOWN, 24).putInt(16, 3));
         assertEquals(List.of("8 13", "9 7"), client.taken());
-        assertEquals(List.of(), cfg.asked);
+        assertEquals(List.of(), cfg.requested);
     }
 
     @Test

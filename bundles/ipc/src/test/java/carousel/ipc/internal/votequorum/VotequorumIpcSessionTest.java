@@ -100,8 +100,8 @@ class VotequorumIpcSessionTest {
     }
 
     @Test
-    void recognisesTheOldLibraryInAMemoryMap(@TempDir Path folder) throws Exception {
-        Path map = folder.resolve("maps");
+    void recognisesTheOldLibraryInAMemoryMap(@TempDir Path directory) throws Exception {
+        Path map = directory.resolve("maps");
         assertFalse(ClientLibrary.knowsExtraInformation(map), "an unreadable map");
         String line = "7f00-7f01 r-xp 00002000 08:01 42  /usr/lib/libvotequorum.so.";
         assertFalse(ClientLibrary.knowsExtraInformation(Files.writeString(map, line + "8.0.0 (deleted)\n")));

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(30)
 class CmapctlTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final FakeCmap cmap = new FakeCmap();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -51,7 +51,7 @@ class CmapctlTest {
     private final class Input implements Cmapctl.ToolInput {
         @Override
         public byte[] read(String file) throws IOException {
-            return Cmapctl.readFile(folder, file);
+            return Cmapctl.readFile(directory, file);
         }
 
         @Override
@@ -120,7 +120,7 @@ class CmapctlTest {
         prints("", "-s", "abc.u", "u64", "18446744073709551615");
         prints("", "-s", "abc.d", "dbl", "1e3");
         prints("", "-s", "abc.s", "str", "");
-        Files.write(folder.resolve("value"), new byte[] {0, 1});
+        Files.write(directory.resolve("value"), new byte[] {0, 1});
         prints("", "-s", "abc.b", "bin", "value");
         prints("""
                 abc.b (bin) = \\x00\\x01
@@ -142,8 +142,8 @@ class CmapctlTest {
         "wrong, 1, Unknown type wrong",
         "bin, nofile, Can't open input file: No such file or directory"
     })
-    void rejectsInvalidValuesWithCorosyncsMessages(String type, String text, String sentence) throws Exception {
-        fails(sentence, "-s", "abc.d", type, text);
+    void rejectsInvalidValuesWithCorosyncsMessages(String type, String text, String expectedMessage) throws Exception {
+        fails(expectedMessage, "-s", "abc.d", type, text);
         assertNull(cmap.icmap.get("abc.d"));
     }
 
@@ -168,8 +168,8 @@ class CmapctlTest {
         "-Cfoo, 'argument to -C should be ''knet'', ''totem'', ''ipc'', ''schedmiss'' or ''all'''",
         "--foo, cmapctl: unrecognized option '--foo'"
     })
-    void reportsUsageErrorsWithCorosyncsMessages(String argument, String sentence) throws Exception {
-        fails(sentence, argument);
+    void reportsUsageErrorsWithCorosyncsMessages(String argument, String expectedMessage) throws Exception {
+        fails(expectedMessage, argument);
     }
 
     @Test
@@ -183,7 +183,7 @@ class CmapctlTest {
     @Test
     void appliesAFileLineByLine() throws Exception {
         Files.writeString(
-                folder.resolve("changes"),
+                directory.resolve("changes"),
                 "abc.x u8 1\n  # comment\n\n abc.y\tstr   hello world  \n^test.s\n^nokey\n^^test.d\n");
         assertEquals(0, run("-p", "changes"));
         assertEquals("Can't delete key nokey. Error CS_ERR_NOT_EXIST\n", err.toString(StandardCharsets.UTF_8));
@@ -191,7 +191,7 @@ class CmapctlTest {
         assertEquals(CmapValue.of("hello world"), cmap.icmap.get("abc.y"));
         assertNull(cmap.icmap.get("test.s"));
         assertNull(cmap.icmap.get("test.d"));
-        Files.writeString(folder.resolve("changes"), "abc.x u8 2\nbad u8\nabc.z u8 1\n");
+        Files.writeString(directory.resolve("changes"), "abc.x u8 2\nbad u8\nabc.z u8 1\n");
         fails("Both type and value for key bad are required", "-p", "changes");
         assertEquals(CmapValue.unsigned8(2), cmap.icmap.get("abc.x"));
         assertNull(cmap.icmap.get("abc.z"));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class CpgtoolTest {
     private final FakeCpg cpg = new FakeCpg();
 
-    private static final class Deaf implements GroupListener {
+    private static final class NoOpListener implements GroupListener {
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {}
 
@@ -31,7 +31,7 @@ class CpgtoolTest {
     }
 
     private void join(String group) {
-        cpg.join(JoinRequest.of(GroupName.of(group)), new Deaf());
+        cpg.join(JoinRequest.of(GroupName.of(group)), new NoOpListener());
     }
 
     private String run(String... arguments) throws Exception {

@@ -255,13 +255,13 @@ public class StatusTextTest {
 
     @Test
     void commandsFailWithoutANode() {
-        String sentence = "No node is running in this framework.";
+        String expectedMessage = "No node is running in this framework.";
         assertEquals(
-                sentence,
+                expectedMessage,
                 assertThrows(CommandFailure.class, () -> new RingCommand().ring(NOTHING))
                         .getMessage());
         assertEquals(
-                sentence,
+                expectedMessage,
                 assertThrows(CommandFailure.class, () -> new LinksCommand().links(session, NOTHING))
                         .getMessage());
     }

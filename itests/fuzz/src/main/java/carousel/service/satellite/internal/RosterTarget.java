@@ -63,7 +63,7 @@ public final class RosterTarget {
 
         @Override
         public void requestReceived(RosterMessage request) {
-            Violation.unless(RosterMessage.read(request.bytes()).equals(request), "a message changes when encoded");
+            Violation.require(RosterMessage.read(request.bytes()).equals(request), "a message changes when encoded");
         }
 
         @Override
@@ -74,14 +74,14 @@ public final class RosterTarget {
             List<Integer> assigned = new ArrayList<>();
             for (int parent : roster.parents()) {
                 assigned.addAll(roster.of(parent));
-                Violation.unless(
+                Violation.require(
                         roster.standbySatellites(parent).stream()
                                 .noneMatch(heir -> roster.holder(heir.nodeId()) == parent),
                         "a parent stands by for its own satellite");
             }
             assigned.sort(null);
-            Violation.unless(assigned.equals(SATELLITES), "the assigned satellites are " + assigned);
-            Violation.unless(
+            Violation.require(assigned.equals(SATELLITES), "the assigned satellites are " + assigned);
+            Violation.require(
                     roster.parents().containsAll(roster.spread().values()), "a satellite moves to an unknown parent");
         }
     }

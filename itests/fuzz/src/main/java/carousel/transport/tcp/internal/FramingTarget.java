@@ -29,7 +29,7 @@ public final class FramingTarget {
         byte[] readSizes = Arrays.copyOf(input.next(READ_SIZES), READ_SIZES);
         int paddingBytes = input.nextByte() == PADDED ? TcpLink.MAX_PACKET_BYTES : 0;
         ByteBuf greeting = Unpooled.wrappedBuffer(Arrays.copyOf(input.next(Wire.GREETING_BYTES), Wire.GREETING_BYTES));
-        Violation.unless(Wire.port(greeting) == 0 || !Wire.isTls(greeting), "a TLS handshake counts as a greeting");
+        Violation.require(Wire.port(greeting) == 0 || !Wire.isTls(greeting), "a TLS handshake counts as a greeting");
 
         byte[] rest = input.rest();
         byte[] stream = Arrays.copyOf(rest, rest.length + paddingBytes);
@@ -44,10 +44,10 @@ public final class FramingTarget {
             int length = Math.min(stream.length - at, 1 + size * size);
             ByteBuf piece = Unpooled.wrappedBuffer(stream, at, length);
             reader.read(piece);
-            Violation.unless(!piece.isReadable(), "the reader left bytes unread");
+            Violation.require(!piece.isReadable(), "the reader left bytes unread");
             at += length;
         }
-        Violation.unless(delivered.equals(packetsIn(stream)), "the packets differ from those in the stream");
+        Violation.require(delivered.equals(packetsIn(stream)), "the packets differ from those in the stream");
     }
 
     private static List<ByteBuffer> packetsIn(byte[] bytes) {

@@ -39,7 +39,7 @@ public final class BenchCommands {
     private static final int WINDOW = 1000;
 
     private static final int WINDOW_BYTES = 4 << 20;
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final long DRAIN_MILLIS = 3000;
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double BYTES_PER_MEGABYTE = 1e6;
@@ -67,18 +67,19 @@ public final class BenchCommands {
         if (joined == null) {
             joined = cpg.join(group, member);
             session = joined;
-            joined.joined().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            joined.joined().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             member.self(joined.self());
         }
         await("the group has " + members + " members", () -> member.members() >= members);
         return joined.self().toString();
     }
 
-    private static void await(String what, java.util.function.BooleanSupplier condition) throws TimeoutException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    private static void await(String description, java.util.function.BooleanSupplier condition)
+            throws TimeoutException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new TimeoutException("Waited " + PATIENCE_SECONDS + " s until " + what + ", in vain.");
+                throw new TimeoutException("Waited " + TIMEOUT_SECONDS + " s until " + description + ", in vain.");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
@@ -98,26 +99,26 @@ public final class BenchCommands {
         CpgSession target = session();
         ByteBuffer message = ByteBuffer.allocate(size);
         int window = Math.max(2, Math.min(WINDOW, WINDOW_BYTES / Math.max(1, size)));
-        Semaphore room = new Semaphore(window);
+        Semaphore permits = new Semaphore(window);
         CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
         BenchMember.Count before = member.count();
         long sent = 0;
         long begin = System.nanoTime();
         long end = begin + (long) (seconds * NANOS_PER_SECOND);
         while (System.nanoTime() - end < 0 && !last.isCompletedExceptionally()) {
-            room.acquire();
-            last = target.multicast(message).whenComplete((done, failure) -> room.release());
+            permits.acquire();
+            last = target.multicast(message).whenComplete((done, failure) -> permits.release());
             sent++;
         }
         double took = (System.nanoTime() - begin) / NANOS_PER_SECOND;
         BenchMember.Count after = member.count();
-        room.acquire(window);
+        permits.acquire(window);
         long drain = System.nanoTime();
         while (member.count().ownMessages() - before.ownMessages() < sent
                 && System.nanoTime() - drain < TimeUnit.MILLISECONDS.toNanos(DRAIN_MILLIS)) {
             LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(500));
         }
-        last.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        last.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         long lost = sent - (member.count().ownMessages() - before.ownMessages());
         return String.format(
                 Locale.ROOT,
@@ -150,7 +151,7 @@ public final class BenchCommands {
             message.putLong(0, System.nanoTime());
             last = target.multicast(message);
         }
-        last.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        last.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         await("all came back", () -> member.samples() >= count);
         String times = member.quantiles();
         member.time(BenchMember.Timed.NOBODY);

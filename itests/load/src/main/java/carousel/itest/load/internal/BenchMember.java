@@ -12,7 +12,7 @@ import java.util.Locale;
  * CLOCK_MONOTONIC, which all processes share, so one-way latencies between nodes on one machine are valid.
  */
 final class BenchMember implements GroupListener {
-    private static final int MOST_SAMPLES = 1_000_000;
+    private static final int MAX_SAMPLES = 1_000_000;
     private static final double NANOS_PER_MICRO = 1e3;
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double[] QUANTILES = {0, 0.5, 0.9, 0.99, 0.999, 1};
@@ -69,7 +69,7 @@ final class BenchMember implements GroupListener {
         if (own) {
             ownMessages++;
         }
-        if (timed == (own ? Timed.OWN : Timed.OTHERS) && message.remaining() >= Long.BYTES && samples < MOST_SAMPLES) {
+        if (timed == (own ? Timed.OWN : Timed.OTHERS) && message.remaining() >= Long.BYTES && samples < MAX_SAMPLES) {
             if (samples == nanos.length) {
                 nanos = Arrays.copyOf(nanos, 2 * samples);
             }

@@ -44,14 +44,14 @@ public final class LoadCommands {
 
     private static final int WINDOW = 256;
     private static final int STEP = 31;
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
     /** Leaves CPU time for the other senders. */
     private static final long FLOW_PAUSE_MILLIS = 5;
 
     private record Member(CpgSession session, Recorder recorder) {}
 
-    private record Waiting(int sizeBytes, CompletableFuture<Void> sent) {}
+    private record PendingSend(int sizeBytes, CompletableFuture<Void> sent) {}
 
     private final Cpg cpg;
     private final Map<String, Member> members = new ConcurrentHashMap<>();
@@ -76,7 +76,7 @@ public final class LoadCommands {
         Recorder recorder = new Recorder(Path.of(file));
         CpgSession session = cpg.join(group, recorder);
         members.put(group, new Member(session, recorder));
-        session.joined().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        session.joined().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         return session.self().toString();
     }
 
@@ -90,7 +90,7 @@ public final class LoadCommands {
             throws ExecutionException, InterruptedException, TimeoutException {
         CpgSession session = member(group).session();
         String[] sizes = kinds.split(",", -1);
-        Queue<Waiting> waiting = new ArrayDeque<>();
+        Queue<PendingSend> waiting = new ArrayDeque<>();
         long waitingBytes = 0;
         long random = seed;
         for (int i = 0; i < count; i++) {
@@ -102,7 +102,7 @@ public final class LoadCommands {
             for (int k = 0; k < size; k++) {
                 bytes[k] = (byte) (fill + k * STEP);
             }
-            waiting.add(new Waiting(size, session.multicast(ByteBuffer.wrap(bytes))));
+            waiting.add(new PendingSend(size, session.multicast(ByteBuffer.wrap(bytes))));
             waitingBytes += size;
             while (waiting.size() >= WINDOW || waitingBytes > WINDOW_BYTES) {
                 waitingBytes -= takeFirst(waiting);
@@ -154,17 +154,17 @@ public final class LoadCommands {
                     CorosyncStatus.NOT_EXIST, "Nothing flows in " + group + ", expected load:begin before.");
         }
         flow.enough = true;
-        return "sent " + flow.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return "sent " + flow.end.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static int size(String kind, long random) {
         return kind.startsWith("=") ? Integer.parseInt(kind.substring(1)) : (int) (1 + random % Integer.parseInt(kind));
     }
 
-    private static int takeFirst(Queue<Waiting> waiting)
+    private static int takeFirst(Queue<PendingSend> waiting)
             throws ExecutionException, InterruptedException, TimeoutException {
-        Waiting first = waiting.remove();
-        first.sent().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        PendingSend first = waiting.remove();
+        first.sent().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         return first.sizeBytes();
     }
 

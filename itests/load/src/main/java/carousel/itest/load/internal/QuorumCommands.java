@@ -13,15 +13,15 @@ import org.osgi.service.component.annotations.Component;
         immediate = true,
         property = {"osgi.command.scope=load", "osgi.command.function=quorum"})
 public final class QuorumCommands implements QuorumListener {
-    private final CopyOnWriteArrayList<String> told = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<String> notifications = new CopyOnWriteArrayList<>();
 
     @Override
     public void quorumChanged(QuorumState state) {
-        told.add((state.quorate() ? "go on " : "stop ") + state.members());
+        notifications.add((state.quorate() ? "go on " : "stop ") + state.members());
     }
 
     /** A line for each call. */
     public String quorum() {
-        return String.join("\n", told);
+        return String.join("\n", notifications);
     }
 }

@@ -43,13 +43,13 @@ final class ChartRecorder implements Trace {
     }
 
     @Override
-    public void carried(int from, int to, byte[] datagram, long arrivalNanos, Fate fate) {
+    public void carried(int from, int to, byte[] datagram, long arrivalNanos, DatagramOutcome fate) {
         boolean isSame = last == datagram && lastNanos == simulation.nowNanos();
         if (!isSame) {
             last = datagram;
             lastNanos = simulation.nowNanos();
             ChartRow row = row(from, ByteBuffer.wrap(datagram).order(ByteOrder.LITTLE_ENDIAN));
-            if (row.idleToken && fate == Fate.ARRIVES) {
+            if (row.idleToken && fate == DatagramOutcome.ARRIVES) {
                 idleTokens++;
             } else {
                 unfold();

@@ -14,7 +14,7 @@ final class ChartRow {
      * @param to its receiver
      * @param arrivalNanos when it arrives
      */
-    record Copy(int to, long arrivalNanos, Trace.Fate fate) {}
+    record Copy(int to, long arrivalNanos, Trace.DatagramOutcome fate) {}
 
     final long nanos;
     /** The sender, or where it happened; 0 for all. */
@@ -39,6 +39,6 @@ final class ChartRow {
     }
 
     boolean arrivesEverywhere() {
-        return copies.stream().allMatch(copy -> copy.fate() == Trace.Fate.ARRIVES);
+        return copies.stream().allMatch(copy -> copy.fate() == Trace.DatagramOutcome.ARRIVES);
     }
 }

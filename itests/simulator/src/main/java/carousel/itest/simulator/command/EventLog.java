@@ -26,7 +26,7 @@ final class EventLog implements Trace {
     }
 
     @Override
-    public void carried(int from, int to, byte[] bytes, long arrivalNanos, Fate fate) {
+    public void carried(int from, int to, byte[] bytes, long arrivalNanos, DatagramOutcome fate) {
         boolean isSame =
                 receivers.length() > 0 && from == sender && sentNanos == simulation.nowNanos() && bytes == datagram;
         if (!isSame) {
@@ -40,7 +40,7 @@ final class EventLog implements Trace {
     }
 
     @Override
-    public void linkPacket(int from, int to, int link, String description, Fate fate) {
+    public void linkPacket(int from, int to, int link, String description, DatagramOutcome fate) {
         flush();
         line(simulation.nowNanos(), from + " > " + to + describe(fate) + "  knet link " + link + ": " + description);
     }
@@ -52,8 +52,8 @@ final class EventLog implements Trace {
         line(simulation.nowNanos(), "# " + (node == 0 ? "" : "node " + Integer.toUnsignedString(node) + " ") + text);
     }
 
-    private static String describe(Fate fate) {
-        return fate == Fate.ARRIVES ? "" : "(" + fate.name().toLowerCase(Locale.ROOT) + ")";
+    private static String describe(DatagramOutcome fate) {
+        return fate == DatagramOutcome.ARRIVES ? "" : "(" + fate.name().toLowerCase(Locale.ROOT) + ")";
     }
 
     @Override

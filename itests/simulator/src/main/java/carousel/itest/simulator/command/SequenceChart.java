@@ -158,12 +158,13 @@ final class SequenceChart {
         double fromX = x(row.node);
         double toX = x(copy.to());
         double toY = Math.max(y + 2, heights.getOrDefault(copy.arrivalNanos(), y));
-        boolean lost = copy.fate() == Trace.Fate.LOST;
+        boolean lost = copy.fate() == Trace.DatagramOutcome.LOST;
         if (lost) {
             toX = fromX + (toX - fromX) * 0.72;
             toY = y + 10;
         }
-        String dash = copy.fate() == Trace.Fate.ARRIVES && !row.encapsulated ? "" : " stroke-dasharray=\"5 3\"";
+        String dash =
+                copy.fate() == Trace.DatagramOutcome.ARRIVES && !row.encapsulated ? "" : " stroke-dasharray=\"5 3\"";
         svg.append(String.format(
                 Locale.ROOT,
                 "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"%s\" stroke-width=\"1.3\"%s%s/>%n",
@@ -174,7 +175,7 @@ final class SequenceChart {
                 lineColour.colour,
                 dash,
                 lost ? "" : " marker-end=\"url(#" + lineColour.name() + ")\""));
-        if (lost || copy.fate() == Trace.Fate.DAMAGED) {
+        if (lost || copy.fate() == Trace.DatagramOutcome.DAMAGED) {
             text(toX, toY + 5, "middle", "#d03535", "font-size=\"14\" font-weight=\"bold\"", lost ? "\u00d7" : "!");
         }
     }

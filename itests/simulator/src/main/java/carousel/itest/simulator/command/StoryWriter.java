@@ -62,7 +62,7 @@ final class StoryWriter implements Trace {
     }
 
     @Override
-    public void carried(int from, int to, byte[] bytes, long arrivalNanos, Fate fate) {
+    public void carried(int from, int to, byte[] bytes, long arrivalNanos, DatagramOutcome fate) {
         if (bytes != datagram) {
             flush();
             datagram = bytes;
@@ -72,7 +72,7 @@ final class StoryWriter implements Trace {
         }
         receivers++;
         lastReceiver = to;
-        if (fate == Fate.LOST) {
+        if (fate == DatagramOutcome.LOST) {
             lost.append(lost.length() == 0 ? " (not received by " : " and ").append(name(to));
         }
     }

@@ -22,12 +22,12 @@ final class Traces implements Trace {
     }
 
     @Override
-    public void carried(int from, int to, byte[] datagram, long arrivalNanos, Fate fate) {
+    public void carried(int from, int to, byte[] datagram, long arrivalNanos, DatagramOutcome fate) {
         traces.forEach(trace -> trace.carried(from, to, datagram, arrivalNanos, fate));
     }
 
     @Override
-    public void linkPacket(int from, int to, int link, String description, Fate fate) {
+    public void linkPacket(int from, int to, int link, String description, DatagramOutcome fate) {
         traces.forEach(trace -> trace.linkPacket(from, to, link, description, fate));
     }
 

@@ -320,7 +320,7 @@ public interface Action {
     }
 
     /** Ends everything that is wrong with the network. */
-    record Mend() implements Action {
+    record RestoreLinks() implements Action {
         @Override
         public void apply(Simulation simulation) {
             simulation.network.clearFaults();
@@ -333,7 +333,7 @@ public interface Action {
     }
 
     /** Does nothing but say something, for who reads the log. */
-    record Tell(String text) implements Action {
+    record LogNote(String text) implements Action {
         @Override
         public void apply(Simulation simulation) {}
 

@@ -119,7 +119,7 @@ public final class Experiment {
 
     /** Returns whether the scenario has a {@code tell} action. */
     public boolean hasNarration() {
-        return plan.steps().stream().anyMatch(step -> step.action() instanceof Action.Tell);
+        return plan.steps().stream().anyMatch(step -> step.action() instanceof Action.LogNote);
     }
 
     /** How often each kind of action was done. */
@@ -182,7 +182,7 @@ public final class Experiment {
 
     /** Repairs all faults and checks that the nodes form one ring (E-23). */
     private void repairAndConverge() {
-        apply(new Action.Mend());
+        apply(new Action.RestoreLinks());
         apply(new Action.Start(Action.ANY, false));
         LinkLayer layer = plan.linkLayer();
         for (int link = 0; layer != null && link < layer.links(); link++) {
@@ -275,7 +275,7 @@ public final class Experiment {
                 return;
             }
             if (random.nextInt(REPAIR_EVERY) == 0) {
-                apply(new Action.Mend());
+                apply(new Action.RestoreLinks());
                 awaitOneRing(faults, -1);
             } else {
                 apply(faults.next());
@@ -321,11 +321,11 @@ public final class Experiment {
             waiting.add(when);
             return;
         }
-        if (action instanceof Action.Mend) {
+        if (action instanceof Action.RestoreLinks) {
             waiting.clear();
         }
         String text = action.toString();
-        if (action instanceof Action.Tell) {
+        if (action instanceof Action.LogNote) {
             simulation.note(0, text);
             return;
         }

@@ -37,7 +37,7 @@ final class CfgScript extends Script implements Cfg {
 
     @Override
     IpcService service() {
-        return new CfgIpcService(this, new StandInNode(localNode()));
+        return new CfgIpcService(this, new StubNode(localNode()));
     }
 
     private int localNode() {
@@ -50,7 +50,7 @@ final class CfgScript extends Script implements Cfg {
     }
 
     @Override
-    List<String> heardRequests() {
+    List<String> receivedRequests() {
         return List.of("REQ_KILLNODE", "REQ_TRYSHUTDOWN", "REQ_GET_NODE_ADDRS", "REQ_NODESTATUSGET");
     }
 
@@ -93,7 +93,7 @@ final class CfgScript extends Script implements Cfg {
 
     @Override
     public CompletableFuture<NodeState> node(int nodeId) {
-        hear("node", nodeId);
+        recordArgument("node", nodeId);
         return outcome(answer -> {
             List<NodeLink> links = new ArrayList<>();
             for (int i = 0; i < LINKS; i++) {
@@ -116,7 +116,7 @@ final class CfgScript extends Script implements Cfg {
     @Override
     public CompletableFuture<List<InetAddress>> addresses(int nodeId) {
         // the server looks up for itself which node 0 is
-        hear("node", request().fields().number("node") == 0 && nodeId == localNode() ? 0 : nodeId);
+        recordArgument("node", request().fields().number("node") == 0 && nodeId == localNode() ? 0 : nodeId);
         return outcome(answer -> {
             byte[] all = answer.bytes("addresses");
             int length = answer.integer("family") == AF_INET ? IPV4_BYTES : ADDRESS_BYTES;
@@ -139,14 +139,14 @@ final class CfgScript extends Script implements Cfg {
 
     @Override
     public CompletableFuture<Void> killNode(int nodeId, String reason) {
-        hear("node", nodeId);
-        hear("reason", reason);
+        recordArgument("node", nodeId);
+        recordArgument("reason", reason);
         return done();
     }
 
     @Override
     public CompletableFuture<Void> tryShutdown(ShutdownMode mode) {
-        hear("flags", mode.number());
+        recordArgument("flags", mode.number());
         return done();
     }
 
@@ -174,24 +174,24 @@ final class CfgScript extends Script implements Cfg {
             open.completeExceptionally(new CorosyncException(CorosyncStatus.TRY_AGAIN, "The request timed out."));
             return;
         }
-        ShutdownListener asked = listener;
-        if (asked == null) {
+        ShutdownListener current = listener;
+        if (current == null) {
             throw new Difference(event, "is a tracking event, but the client is not tracking in the replay");
         }
         for (ShutdownMode mode : ShutdownMode.values()) {
             if (mode.number() == flags) {
-                vote = asked.shutdownRequested(mode).toCompletableFuture();
+                vote = current.shutdownRequested(mode).toCompletableFuture();
             }
         }
     }
 
     /** Whether an answer to the last question is what the client sent. */
     @Override
-    Fields heard() {
+    MessageFields recordedCall() {
         CompletableFuture<Boolean> answered = vote;
         if (request().name().equals("REQ_REPLYTOSHUTDOWN") && answered != null && answered.isDone()) {
-            hear("yes", answered.join() ? 1 : 0);
+            recordArgument("yes", answered.join() ? 1 : 0);
         }
-        return super.heard();
+        return super.recordedCall();
     }
 }

@@ -40,13 +40,13 @@ final class CmapScript extends Script implements Cmap {
     }
 
     @Override
-    List<String> heardRequests() {
+    List<String> receivedRequests() {
         return List.of("REQ_SET", "REQ_DELETE", "REQ_GET", "REQ_ADJUST_INT", "REQ_ITER_INIT", "REQ_TRACK_ADD");
     }
 
     @Override
     public CompletableFuture<CmapValue> get(CmapMap map, String key) {
-        hear("key", key);
+        recordArgument("key", key);
         return outcome(answer -> {
             byte[] bytes = answer.bytes("value");
             // only length and type were asked for
@@ -68,32 +68,32 @@ final class CmapScript extends Script implements Cmap {
         if (value.type() == CmapType.STRING) {
             bytes = Arrays.copyOf(bytes, bytes.length - 1); // sent without its zero (ipc-wire 7)
         }
-        hear("key", key);
-        hear("type", value.type().code());
-        hear("length", bytes.length);
-        hear("value", HexFormat.of().formatHex(bytes));
+        recordArgument("key", key);
+        recordArgument("type", value.type().code());
+        recordArgument("length", bytes.length);
+        recordArgument("value", HexFormat.of().formatHex(bytes));
         return done();
     }
 
     @Override
     public CompletableFuture<Void> delete(CmapMap map, String key) {
-        hear("key", key);
+        recordArgument("key", key);
         return done();
     }
 
     @Override
     public CompletableFuture<Void> adjust(CmapMap map, String key, int step) {
-        hear("key", key);
-        hear("step", step);
+        recordArgument("key", key);
+        recordArgument("step", step);
         return done();
     }
 
     @Override
     public CompletableFuture<NavigableMap<String, CmapValue>> entries(CmapMap map, String prefix) {
-        hear("key", prefix);
+        recordArgument("key", prefix);
         return outcome(answer -> {
             NavigableMap<String, CmapValue> entries = new TreeMap<>();
-            for (Fields next : transcript.answersWith(answer.number("handle"), request(), "REQ_ITER_NEXT")) {
+            for (MessageFields next : transcript.answersWith(answer.number("handle"), request(), "REQ_ITER_NEXT")) {
                 entries.put(next.text("key"), value(next.integer("type"), new byte[next.integer("length")], true));
             }
             return entries;
@@ -111,9 +111,9 @@ final class CmapScript extends Script implements Cmap {
         return track(prefix, prefix.isEmpty() ? request().fields().integer("what") & PREFIX : PREFIX, kinds, listener);
     }
 
-    private CmapTrack track(String key, int what, Set<CmapEvent.Kind> kinds, CmapListener listener) {
-        hear("key", key);
-        hear("what", kinds.stream().mapToInt(CmapEvent.Kind::number).sum() + what);
+    private CmapTrack track(String key, int description, Set<CmapEvent.Kind> kinds, CmapListener listener) {
+        recordArgument("key", key);
+        recordArgument("what", kinds.stream().mapToInt(CmapEvent.Kind::number).sum() + description);
         if (!isGranted()) {
             throw refusal();
         }
@@ -124,7 +124,7 @@ final class CmapScript extends Script implements Cmap {
 
     @Override
     void event(Message event) {
-        Fields fields = event.fields();
+        MessageFields fields = event.fields();
         CmapListener listener = listeners.get(fields.number("clientHandle"));
         if (listener == null) {
             throw new Difference(
@@ -141,7 +141,7 @@ final class CmapScript extends Script implements Cmap {
         }
     }
 
-    private static @Nullable CmapValue value(Fields fields, String type, String value) {
+    private static @Nullable CmapValue value(MessageFields fields, String type, String value) {
         return fields.integer(type) == 0 ? null : value(fields.integer(type), fields.bytes(value), false);
     }
 

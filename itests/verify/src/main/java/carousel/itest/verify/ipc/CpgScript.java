@@ -32,7 +32,7 @@ final class CpgScript extends Script implements Cpg {
 
     private final HeapMemory memory = new HeapMemory();
     private final Map<Long, Long> ownHandles;
-    private final Set<Message> told = new HashSet<>();
+    private final Set<Message> notified = new HashSet<>();
     private @Nullable GroupListener member;
     private @Nullable RingListener follower;
     private GroupMember self = new GroupMember(0, 0);
@@ -44,7 +44,7 @@ final class CpgScript extends Script implements Cpg {
 
     @Override
     IpcService service() {
-        return new CpgIpcService(this, new StandInNode(localNode()), memory);
+        return new CpgIpcService(this, new StubNode(localNode()), memory);
     }
 
     /** As the daemon says, or as the members of the group show. */
@@ -59,7 +59,7 @@ final class CpgScript extends Script implements Cpg {
     }
 
     @Override
-    List<String> heardRequests() {
+    List<String> receivedRequests() {
         // Messages from a client that has not joined the group are dropped.
         return member == null
                 ? List.of("REQ_JOIN", "REQ_MEMBERSHIP")
@@ -85,9 +85,9 @@ final class CpgScript extends Script implements Cpg {
 
     @Override
     public CpgSession join(JoinRequest join, GroupListener listener) {
-        hear("group", HexFormat.of().formatHex(join.group().bytes()));
-        hear("process", join.processId());
-        hear("flags", join.currentRing() ? JOIN_CURRENT_RING : 0);
+        recordArgument("group", HexFormat.of().formatHex(join.group().bytes()));
+        recordArgument("process", join.processId());
+        recordArgument("flags", join.currentRing() ? JOIN_CURRENT_RING : 0);
         if (!isGranted()) {
             throw refusal();
         }
@@ -106,7 +106,7 @@ final class CpgScript extends Script implements Cpg {
     public CompletableFuture<SortedMap<GroupName, List<GroupMember>>> groups() {
         return outcome(answer -> {
             SortedMap<GroupName, List<GroupMember>> groups = new TreeMap<>();
-            for (Fields next : transcript.answersWith(answer.number("handle"), request(), "REQ_ITERATIONNEXT")) {
+            for (MessageFields next : transcript.answersWith(answer.number("handle"), request(), "REQ_ITERATIONNEXT")) {
                 groups.computeIfAbsent(GroupName.of(next.bytes("group")), unused -> new ArrayList<>())
                         .add(new GroupMember(next.integer("node"), next.integer("process")));
             }
@@ -116,7 +116,7 @@ final class CpgScript extends Script implements Cpg {
 
     @Override
     public CompletableFuture<List<GroupMember>> members(GroupName group) {
-        hear("group", HexFormat.of().formatHex(group.bytes()));
+        recordArgument("group", HexFormat.of().formatHex(group.bytes()));
         return outcome(answer ->
                 addresses(answer).stream().map(GroupChange.Changed::member).toList());
     }
@@ -131,22 +131,22 @@ final class CpgScript extends Script implements Cpg {
     }
 
     /** Members with their reasons; 0, which members of a membership have, counts as a join. */
-    private static List<GroupChange.Changed> addresses(Fields fields) {
-        List<Integer> words = fields.integers("addresses");
+    private static List<GroupChange.Changed> addresses(MessageFields fields) {
+        List<Integer> arguments = fields.integers("addresses");
         List<GroupChange.Changed> changed = new ArrayList<>();
-        for (int i = 0; i < words.size(); i += 3) {
-            changed.add(
-                    new GroupChange.Changed(new GroupMember(words.get(i), words.get(i + 1)), reason(words.get(i + 2))));
+        for (int i = 0; i < arguments.size(); i += 3) {
+            changed.add(new GroupChange.Changed(
+                    new GroupMember(arguments.get(i), arguments.get(i + 1)), reason(arguments.get(i + 2))));
         }
         return changed;
     }
 
     @Override
     void event(Message event) {
-        if (!told.add(event)) {
+        if (!notified.add(event)) {
             return;
         }
-        Fields fields = event.fields();
+        MessageFields fields = event.fields();
         GroupListener listener = member;
         if (event.name().equals("RES_TOTEM_CONFCHG_CALLBACK")) {
             RingId ring = new RingId(fields.integer("ringNode"), fields.number("ring"));
@@ -166,12 +166,12 @@ final class CpgScript extends Script implements Cpg {
                 event.name().equals("RES_CONFCHG_CALLBACK") ? 0 : fields.integer("process"));
         switch (event.name()) {
             case "RES_DELIVER_CALLBACK" -> listener.delivered(sender, ByteBuffer.wrap(fields.bytes("data")));
-            case "RES_PARTIAL_DELIVER_CALLBACK" -> listener.delivered(sender, whole(event));
+            case "RES_PARTIAL_DELIVER_CALLBACK" -> listener.delivered(sender, reassemble(event));
             default -> change(listener, fields);
         }
     }
 
-    private static void change(GroupListener listener, Fields fields) {
+    private static void change(GroupListener listener, MessageFields fields) {
         List<GroupChange.Changed> all = addresses(fields);
         int members = fields.integer("members");
         int left = members + fields.integer("left");
@@ -185,11 +185,11 @@ final class CpgScript extends Script implements Cpg {
     }
 
     /** A long message: this part and those that follow. */
-    private ByteBuffer whole(Message first) {
+    private ByteBuffer reassemble(Message first) {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         whole.writeBytes(first.fields().bytes("data"));
         for (Message part : transcript.after(first, message -> message.name().equals(first.name()))) {
-            told.add(part);
+            notified.add(part);
             whole.writeBytes(part.fields().bytes("data"));
             if (part.fields().integer("type") == LAST) {
                 break;
@@ -229,9 +229,9 @@ final class CpgScript extends Script implements Cpg {
         public boolean offer(ByteBuffer message) {
             byte[] data = new byte[message.remaining()];
             message.get(message.position(), data);
-            hear("data", HexFormat.of().formatHex(data));
+            recordArgument("data", HexFormat.of().formatHex(data));
             if (request().name().equals("REQ_MCAST")) {
-                hear("length", data.length);
+                recordArgument("length", data.length);
             } else if (!HexFormat.of().formatHex(data).equals(HexFormat.of().formatHex(nextMessage()))) {
                 throw new Difference(request(), "sends a message that differs from the one in shared memory");
             }

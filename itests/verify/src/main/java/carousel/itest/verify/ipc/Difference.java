@@ -17,8 +17,8 @@ final class Difference extends RuntimeException {
     private static final int HEADER_BYTES = 24;
     private static final int ERROR = 16;
 
-    Difference(Message message, String what) {
-        super(message + ": " + what);
+    Difference(Message message, String description) {
+        super(message + ": " + description);
     }
 
     /** The error of an answer or event. */
@@ -27,7 +27,7 @@ final class Difference extends RuntimeException {
     }
 
     /** Throws when a field differs. */
-    static void unlessEqual(Message message, String field, Object recorded, Object own) {
+    static void requireEqual(Message message, String field, Object recorded, Object own) {
         if (!recorded.equals(own)) {
             throw new Difference(message, field + " is " + recorded + " in the recording, " + own + " in Carousel");
         }
@@ -39,25 +39,25 @@ final class Difference extends RuntimeException {
      *
      * @param hasError whether the daemon sets the error field
      */
-    static void unlessSame(Message recorded, ByteBuffer own, boolean hasError) {
+    static void requireSameBytes(Message recorded, ByteBuffer own, boolean hasError) {
         ByteBuffer bytes = recorded.bytes();
         own.order(ByteOrder.nativeOrder());
         if (own.limit() < HEADER_BYTES) {
             throw new Difference(
                     recorded, "has " + own.limit() + " bytes in Carousel, expected at least " + HEADER_BYTES);
         }
-        unlessEqual(recorded, "id", bytes.getInt(0), own.getInt(0));
+        requireEqual(recorded, "id", bytes.getInt(0), own.getInt(0));
         if (hasError) {
-            unlessEqual(recorded, "error", bytes.getInt(ERROR), own.getInt(ERROR));
+            requireEqual(recorded, "error", bytes.getInt(ERROR), own.getInt(ERROR));
         }
-        unlessEqual(recorded, "size", bytes.getInt(8), own.getInt(8));
-        unlessEqual(recorded, "length", bytes.limit(), own.limit());
+        requireEqual(recorded, "size", bytes.getInt(8), own.getInt(8));
+        requireEqual(recorded, "length", bytes.limit(), own.limit());
         if (!hasError || bytes.getInt(ERROR) == OK) {
             Layout layout = Layout.of(recorded.service(), recorded.name());
             Map<String, Object> ownFields = layout.read(own).all();
             layout.read(bytes).all().forEach((name, value) -> {
                 if (!layout.isHandle(name)) {
-                    unlessEqual(recorded, name, value, Objects.requireNonNull(ownFields.get(name)));
+                    requireEqual(recorded, name, value, Objects.requireNonNull(ownFields.get(name)));
                 }
             });
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class IpcRecording {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     /** Corosync's clients accept no longer messages. */
-    private static final int MOST_BYTES = 16 << 20;
+    private static final int MAX_BYTES = 16 << 20;
 
     private final String fileName;
     private final List<Message> messages;
@@ -82,9 +82,9 @@ public final class IpcRecording {
                     .order(ByteOrder.LITTLE_ENDIAN);
         }
         int length = record.path("len").asInt(-1);
-        if (length < 0 || length > MOST_BYTES) {
+        if (length < 0 || length > MAX_BYTES) {
             throw new IllegalArgumentException(
-                    "it has neither \"hex\" nor a \"len\" from 0 to " + MOST_BYTES + ", but " + record.path("len"));
+                    "it has neither \"hex\" nor a \"len\" from 0 to " + MAX_BYTES + ", but " + record.path("len"));
         }
         ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         for (JsonNode part : record.path("parts")) {

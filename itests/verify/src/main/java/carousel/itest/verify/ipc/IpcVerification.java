@@ -52,27 +52,27 @@ public final class IpcVerification {
 
     /** The two messages that begin a connection (ipc-wire 1). */
     private static void setUp(Transcript transcript) {
-        int most = 0;
+        int max = 0;
         for (Message message : transcript.messages()) {
             if (message.is("setup")) {
-                Fields fields = fields(message);
+                MessageFields fields = fields(message);
                 if (message.name().equals("AUTHENTICATE_REQUEST")) {
                     ByteBuffer request = message.bytes();
-                    Difference.unlessEqual(message, "length", request.limit(), SetupMessages.REQUEST_BYTES);
+                    Difference.requireEqual(message, "length", request.limit(), SetupMessages.REQUEST_BYTES);
                     String problem = SetupMessages.validate(request);
                     if (problem != null) {
                         throw new Difference(message, "is rejected by Carousel: " + problem);
                     }
-                    most = SetupMessages.maxMessageBytes(request);
-                    Difference.unlessEqual(message, "most", fields.number("most"), (long) most);
+                    max = SetupMessages.maxMessageBytes(request);
+                    Difference.requireEqual(message, "most", fields.number("most"), (long) max);
                 } else {
-                    answerSetUp(message, fields, most);
+                    answerSetUp(message, fields, max);
                 }
             }
         }
     }
 
-    private static void answerSetUp(Message message, Fields recorded, int most) {
+    private static void answerSetUp(Message message, MessageFields recorded, int max) {
         int error = recorded.integer("error");
         ByteBuffer own = error == 0
                 ? SetupMessages.welcome(
@@ -80,17 +80,17 @@ public final class IpcVerification {
                         recorded.text("request"),
                         recorded.text("response"),
                         recorded.text("event"),
-                        most)
+                        max)
                 : SetupMessages.refusal(-error);
-        Difference.unlessEqual(message, "length", message.bytes().limit(), own.limit());
+        Difference.requireEqual(message, "length", message.bytes().limit(), own.limit());
         Map<String, Object> ownFields =
                 Layout.of(message.service(), message.name()).read(own).all();
         recorded.all()
                 .forEach((name, value) ->
-                        Difference.unlessEqual(message, name, value, Objects.requireNonNull(ownFields.get(name))));
+                        Difference.requireEqual(message, name, value, Objects.requireNonNull(ownFields.get(name))));
     }
 
-    private static Fields fields(Message message) {
+    private static MessageFields fields(Message message) {
         try {
             return message.fields();
         } catch (IndexOutOfBoundsException e) {
@@ -102,7 +102,7 @@ public final class IpcVerification {
     private static final class Replay {
         private final Transcript transcript;
         private final Map<Long, Long> ownHandles = new HashMap<>();
-        private final HeardClient client = new HeardClient();
+        private final RecordingClient client = new RecordingClient();
         private final Script script;
         private final IpcService service;
         private final IpcSession session;
@@ -138,7 +138,7 @@ public final class IpcVerification {
                 if (events == client.events().size()) {
                     throw new Difference(event, "is not sent by Carousel");
                 }
-                Difference.unlessSame(
+                Difference.requireSameBytes(
                         event, client.events().get(events++), !EVENTS_WITHOUT_ERROR.contains(event.name()));
             }
             if (client.events().size() - events > script.unreadEvents()) {
@@ -152,7 +152,7 @@ public final class IpcVerification {
 
         private void request(Message message) {
             script.expect(message);
-            client.answers().clear();
+            client.responses().clear();
             Layout layout = Layout.of(message.service(), message.name());
             ByteBuffer request =
                     layout.withOwnHandle(message.bytes(), ownHandles).order(ByteOrder.nativeOrder());
@@ -170,32 +170,32 @@ public final class IpcVerification {
                 }
             }
             answered(message);
-            heard(message);
+            checkServiceCall(message);
         }
 
         private void answered(Message message) {
-            Message answer = transcript.answer(message);
-            int expected = answer == null ? 0 : 1;
-            if (client.answers().size() != expected) {
+            Message response = transcript.response(message);
+            int expected = response == null ? 0 : 1;
+            if (client.responses().size() != expected) {
                 throw new Difference(
                         message,
                         "has " + expected + " responses in the recording, "
-                                + client.answers().size() + " in Carousel");
+                                + client.responses().size() + " in Carousel");
             }
-            if (answer != null) {
-                ByteBuffer own = client.answers().get(0);
-                Difference.unlessSame(answer, own, !ANSWERED_WITHOUT_ERROR.contains(message.name()));
-                if (Difference.error(answer) == Difference.OK) {
-                    learnHandles(answer, own);
+            if (response != null) {
+                ByteBuffer own = client.responses().get(0);
+                Difference.requireSameBytes(response, own, !ANSWERED_WITHOUT_ERROR.contains(message.name()));
+                if (Difference.error(response) == Difference.OK) {
+                    learnHandles(response, own);
                 }
             }
         }
 
         /** Maps the daemon's handles to those of this server. */
-        private void learnHandles(Message answer, ByteBuffer own) {
-            Layout layout = Layout.of(answer.service(), answer.name());
+        private void learnHandles(Message response, ByteBuffer own) {
+            Layout layout = Layout.of(response.service(), response.name());
             Map<String, Object> ownFields = layout.read(own).all();
-            fields(answer).all().forEach((name, value) -> {
+            fields(response).all().forEach((name, value) -> {
                 if (layout.isHandle(name)) {
                     ownHandles.put((Long) value, (Long) Objects.requireNonNull(ownFields.get(name)));
                 }
@@ -203,16 +203,18 @@ public final class IpcVerification {
         }
 
         /** Checks that the server decoded the request as the protocol reference specifies. */
-        private void heard(Message message) {
-            Map<String, Object> heard = script.heard().all();
+        private void checkServiceCall(Message message) {
+            Map<String, Object> callArguments = script.recordedCall().all();
             Map<String, Object> recorded = message.fields().all();
-            if (heard.isEmpty() && script.isGranted() && script.heardRequests().contains(message.name())) {
+            if (callArguments.isEmpty()
+                    && script.isGranted()
+                    && script.receivedRequests().contains(message.name())) {
                 throw new Difference(message, "does not cause a call to the node's service");
             }
-            heard.forEach((name, value) -> {
+            callArguments.forEach((name, value) -> {
                 Object expected = recorded.get(name);
                 if (expected != null) {
-                    Difference.unlessEqual(message, name, expected, value);
+                    Difference.requireEqual(message, name, expected, value);
                 }
             });
         }

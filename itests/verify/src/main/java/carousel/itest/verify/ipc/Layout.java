@@ -19,7 +19,7 @@ final class Layout {
     private static final Map<String, Layout> LAYOUTS = new HashMap<>();
     private static final int KEY_TEXT = 8;
     private static final int ADDRESS_WORDS = 6;
-    private static final String ADDRESSES_BEHIND = "184 members+joined+left";
+    private static final String TRAILING_ADDRESSES = "184 members+joined+left";
 
     static {
         add("setup AUTHENTICATE_REQUEST", "id i32 0, size i32 8, most i32 16");
@@ -88,7 +88,7 @@ final class Layout {
         add(
                 "cpg RES_CONFCHG_CALLBACK",
                 "group group 24, members i32 160, joined i32 168, left i32 176, addresses addresses "
-                        + ADDRESSES_BEHIND);
+                        + TRAILING_ADDRESSES);
         add(
                 "cpg RES_DELIVER_CALLBACK",
                 "group group 24, length i32 160, node i32 168, process i32 176, data bytes 184 length");
@@ -182,8 +182,8 @@ final class Layout {
      *
      * @throws IndexOutOfBoundsException when the message ends before them
      */
-    Fields read(ByteBuffer message) {
-        Fields read = new Fields();
+    MessageFields read(ByteBuffer message) {
+        MessageFields read = new MessageFields();
         for (Field field : fields) {
             int at = field.offset + (field.plus.isEmpty() ? 0 : read.integer(field.plus));
             read.put(field.name, read(message, field, at, read));
@@ -191,7 +191,7 @@ final class Layout {
         return read;
     }
 
-    private static Object read(ByteBuffer message, Field field, int at, Fields before) {
+    private static Object read(ByteBuffer message, Field field, int at, MessageFields before) {
         return switch (field.kind) {
             case "u8" -> (long) Byte.toUnsignedInt(message.get(at));
             case "i32" -> (long) message.getInt(at);
@@ -210,22 +210,22 @@ final class Layout {
     }
 
     /** Reads consecutive fixed-size strings. Entries after the last one contain uninitialized memory. */
-    private static List<String> texts(ByteBuffer message, int at, Field field, Fields before) {
-        String[] roomAndCount = field.count.split("\\*", 2);
-        int roomBytes = Integer.parseInt(roomAndCount[0]);
+    private static List<String> texts(ByteBuffer message, int at, Field field, MessageFields before) {
+        String[] capacityAndCount = field.count.split("\\*", 2);
+        int capacityBytes = Integer.parseInt(capacityAndCount[0]);
         List<String> texts = new ArrayList<>();
-        for (int i = 0; i < before.integer(roomAndCount[1]); i++) {
-            texts.add(text(message, at + i * roomBytes, roomBytes));
+        for (int i = 0; i < before.integer(capacityAndCount[1]); i++) {
+            texts.add(text(message, at + i * capacityBytes, capacityBytes));
         }
         return texts;
     }
 
     /** A value that is shorter than its field is followed by uninitialized memory. */
-    private static int restBytes(Field field, Fields before) {
+    private static int restBytes(Field field, MessageFields before) {
         return field.count.isEmpty() ? Integer.MAX_VALUE : before.integer(field.count);
     }
 
-    private static int count(Field field, Fields before) {
+    private static int count(Field field, MessageFields before) {
         int count = 0;
         for (String name : field.count.split("\\+", -1)) {
             count += before.integer(name);

@@ -15,7 +15,7 @@ record Message(int number, int connection, String service, String channel, Strin
     static final String DISCONNECT = "disconnect";
 
     /** Its fields, as the reference has them. */
-    Fields fields() {
+    MessageFields fields() {
         return Layout.of(service, name).read(bytes);
     }
 

@@ -19,7 +19,7 @@ final class QuorumScript extends Script implements Quorum {
     private static final int CURRENT_OR_CHANGES = 3;
 
     private final List<QuorumListener> listeners = new ArrayList<>();
-    private final Set<Message> told = new HashSet<>();
+    private final Set<Message> notified = new HashSet<>();
 
     QuorumScript(Transcript transcript) {
         super(transcript);
@@ -31,14 +31,16 @@ final class QuorumScript extends Script implements Quorum {
     }
 
     @Override
-    List<String> heardRequests() {
+    List<String> receivedRequests() {
         return List.of();
     }
 
     @Override
     public QuorumState state() {
-        boolean quorate = request().name().equals("REQ_GETQUORATE") && answer().number("quorate") == 1;
-        boolean provided = request().name().equals("REQ_GETQUORATE") || answer().number("type") == 1;
+        boolean quorate =
+                request().name().equals("REQ_GETQUORATE") && response().number("quorate") == 1;
+        boolean provided =
+                request().name().equals("REQ_GETQUORATE") || response().number("type") == 1;
         return new QuorumState(provided, quorate, RingId.NONE, List.of());
     }
 
@@ -49,9 +51,9 @@ final class QuorumScript extends Script implements Quorum {
             listener.quorumChanged(QuorumState.UNDECIDED);
         } else {
             for (Message event :
-                    transcript.after(request(), message -> message.is("event") && !told.contains(message))) {
-                told.add(event);
-                tell(listener, event);
+                    transcript.after(request(), message -> message.is("event") && !notified.contains(message))) {
+                notified.add(event);
+                notifyListener(listener, event);
                 if (!event.name().equals(NODES)) {
                     break;
                 }
@@ -63,13 +65,13 @@ final class QuorumScript extends Script implements Quorum {
 
     @Override
     void event(Message event) {
-        if (told.add(event)) {
-            List.copyOf(listeners).forEach(listener -> tell(listener, event));
+        if (notified.add(event)) {
+            List.copyOf(listeners).forEach(listener -> notifyListener(listener, event));
         }
     }
 
-    private static void tell(QuorumListener listener, Message event) {
-        Fields fields = event.fields();
+    private static void notifyListener(QuorumListener listener, Message event) {
+        MessageFields fields = event.fields();
         List<Integer> nodes = fields.integers("nodes");
         switch (event.name()) {
             case NODES -> {

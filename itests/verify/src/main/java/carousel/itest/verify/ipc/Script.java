@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * for comparison with the request.
  */
 abstract class Script {
-    private static final Fields NOTHING = new Fields();
+    private static final MessageFields NOTHING = new MessageFields();
 
     final Transcript transcript;
     private @Nullable Message request;
-    private @Nullable Message answer;
-    private Fields heard = new Fields();
+    private @Nullable Message response;
+    private MessageFields recordedCall = new MessageFields();
 
     Script(Transcript transcript) {
         this.transcript = transcript;
@@ -31,7 +31,7 @@ abstract class Script {
     abstract void event(Message event);
 
     /** Returns the requests that reach this script. The server handles all others itself. */
-    abstract List<String> heardRequests();
+    abstract List<String> receivedRequests();
 
     /** Events that the daemon sent, too, but that its client did not read any more. */
     int unreadEvents() {
@@ -41,43 +41,43 @@ abstract class Script {
     /** A request follows. */
     void expect(Message next) {
         request = next;
-        answer = transcript.answer(next);
-        heard = new Fields();
+        response = transcript.response(next);
+        recordedCall = new MessageFields();
     }
 
     /** Returns the arguments of the server's call since {@link #expect}. */
-    Fields heard() {
-        return heard;
+    MessageFields recordedCall() {
+        return recordedCall;
     }
 
     /** Whether the recorded request succeeded. */
     boolean isGranted() {
-        Message recorded = answer;
+        Message recorded = response;
         return recorded == null || Difference.error(recorded) == Difference.OK;
     }
 
     Message request() {
-        Message asked = request;
-        if (asked == null) {
+        Message current = request;
+        if (current == null) {
             throw new IllegalStateException("No request is being replayed.");
         }
-        return asked;
+        return current;
     }
 
     /** Fields of the daemon's answer. */
-    Fields answer() {
-        Message recorded = answer;
+    MessageFields response() {
+        Message recorded = response;
         return recorded == null ? NOTHING : recorded.fields();
     }
 
-    void hear(String name, Object value) {
-        heard.put(name, value instanceof Integer number ? (Object) number.longValue() : value);
+    void recordArgument(String name, Object value) {
+        recordedCall.put(name, value instanceof Integer number ? (Object) number.longValue() : value);
     }
 
     /** What the daemon answered. */
-    <T> CompletableFuture<T> outcome(Function<Fields, T> result) {
+    <T> CompletableFuture<T> outcome(Function<MessageFields, T> result) {
         return isGranted()
-                ? CompletableFuture.completedFuture(result.apply(answer()))
+                ? CompletableFuture.completedFuture(result.apply(response()))
                 : CompletableFuture.failedFuture(refusal());
     }
 
@@ -89,7 +89,7 @@ abstract class Script {
 
     /** The daemon's refusal. */
     CorosyncException refusal() {
-        Message recorded = answer;
+        Message recorded = response;
         int number = recorded == null ? 0 : Difference.error(recorded);
         for (CorosyncStatus status : CorosyncStatus.values()) {
             if (status.number() == number) {

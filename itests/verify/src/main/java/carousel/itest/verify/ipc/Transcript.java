@@ -17,7 +17,7 @@ final class Transcript {
     private static final String UNANSWERED = "REQ_MCAST";
 
     private final List<Message> messages = new ArrayList<>();
-    private final Map<Message, Message> answers = new HashMap<>();
+    private final Map<Message, Message> responses = new HashMap<>();
     private final Queue<Message> unanswered = new ArrayDeque<>();
 
     /** The connections of a recording. */
@@ -49,7 +49,7 @@ final class Transcript {
             if (request == null) {
                 throw new Difference(message, "is a response without a request");
             }
-            answers.put(request, message);
+            responses.put(request, message);
         }
     }
 
@@ -63,19 +63,19 @@ final class Transcript {
 
     /** The answer to a request; null when there is none. */
     @Nullable
-    Message answer(Message request) {
-        return answers.get(request);
+    Message response(Message request) {
+        return responses.get(request);
     }
 
     /** Returns the matching responses after a message, for requests with a handle. */
-    List<Fields> answersWith(long handle, Message from, String requestName) {
-        List<Fields> found = new ArrayList<>();
+    List<MessageFields> answersWith(long handle, Message from, String requestName) {
+        List<MessageFields> found = new ArrayList<>();
         for (Message message : after(from, one -> one.name().equals(requestName))) {
-            Message answer = answers.get(message);
-            if (answer != null
+            Message response = responses.get(message);
+            if (response != null
                     && message.fields().number("handle") == handle
-                    && Difference.error(answer) == Difference.OK) {
-                found.add(answer.fields());
+                    && Difference.error(response) == Difference.OK) {
+                found.add(response.fields());
             }
         }
         return found;

@@ -30,7 +30,7 @@ final class VotequorumScript extends Script implements Votequorum, QuorumDevice 
     private record Tracker(long context, VotequorumListener listener) {}
 
     private final List<Tracker> trackers = new ArrayList<>();
-    private final Set<Message> told = new HashSet<>();
+    private final Set<Message> notified = new HashSet<>();
     private int unread;
 
     VotequorumScript(Transcript transcript) {
@@ -50,11 +50,11 @@ final class VotequorumScript extends Script implements Votequorum, QuorumDevice 
                 (proxy, method, arguments) -> {
                     throw new IllegalStateException(method + " is not expected during a replay");
                 });
-        return new VotequorumIpcService(untouched, votequorum, new StandInNode(1));
+        return new VotequorumIpcService(untouched, votequorum, new StubNode(1));
     }
 
     @Override
-    List<String> heardRequests() {
+    List<String> receivedRequests() {
         return List.of(
                 "REQ_GETINFO",
                 "REQ_SETEXPECTED",
@@ -68,7 +68,7 @@ final class VotequorumScript extends Script implements Votequorum, QuorumDevice 
 
     @Override
     public CompletableFuture<VotequorumInfo> info(int nodeId) {
-        hear("node", nodeId);
+        recordArgument("node", nodeId);
         return outcome(answer -> {
             int flags = answer.integer("flags");
             EnumSet<VotequorumInfo.Flag> known = EnumSet.noneOf(VotequorumInfo.Flag.class);
@@ -114,14 +114,14 @@ final class VotequorumScript extends Script implements Votequorum, QuorumDevice 
 
     @Override
     public CompletableFuture<Void> setExpectedVotes(long expectedVotes) {
-        hear("votes", expectedVotes);
+        recordArgument("votes", expectedVotes);
         return done();
     }
 
     @Override
     public CompletableFuture<Void> setVotes(int nodeId, long votes) {
-        hear("node", nodeId);
-        hear("votes", votes);
+        recordArgument("node", nodeId);
+        recordArgument("votes", votes);
         return done();
     }
 
@@ -137,58 +137,58 @@ final class VotequorumScript extends Script implements Votequorum, QuorumDevice 
 
     @Override
     public CompletableFuture<Void> register(String name) {
-        hear("name", name);
+        recordArgument("name", name);
         return done();
     }
 
     @Override
     public CompletableFuture<Void> unregister(String name) {
-        hear("name", name);
+        recordArgument("name", name);
         return done();
     }
 
     @Override
     public CompletableFuture<Void> rename(String oldName, String newName) {
-        hear("name", oldName);
-        hear("newName", newName);
+        recordArgument("name", oldName);
+        recordArgument("newName", newName);
         return done();
     }
 
     @Override
     public CompletableFuture<Void> poll(String name, boolean castVote, RingId ring) {
-        hear("name", name);
-        hear("set", castVote ? 1 : 0);
-        hear("ringNode", ring.representative());
-        hear("ring", ring.sequence());
+        recordArgument("name", name);
+        recordArgument("set", castVote ? 1 : 0);
+        recordArgument("ringNode", ring.representative());
+        recordArgument("ring", ring.sequence());
         return done();
     }
 
     @Override
     public CompletableFuture<Void> masterWins(String name, boolean wins) {
-        hear("name", name);
-        hear("set", wins ? 1 : 0);
+        recordArgument("name", name);
+        recordArgument("set", wins ? 1 : 0);
         return done();
     }
 
     /** The current state is sent immediately. The recording shows when the client read it. */
     @Override
     public QuorumTrack track(VotequorumListener listener) {
-        Fields asked = request().fields();
-        Tracker tracker = new Tracker(asked.number("context"), listener);
-        if ((asked.integer("flags") & CURRENT_OR_CHANGES) == 0) {
+        MessageFields requestFields = request().fields();
+        Tracker tracker = new Tracker(requestFields.number("context"), listener);
+        if ((requestFields.integer("flags") & CURRENT_OR_CHANGES) == 0) {
             listener.quorumChanged(false, List.of());
         } else {
-            boolean isTold = false;
+            boolean isNotified = false;
             for (Message event :
-                    transcript.after(request(), message -> isFor(tracker, message) && !told.contains(message))) {
-                told.add(event);
-                tell(tracker, event);
+                    transcript.after(request(), message -> isFor(tracker, message) && !notified.contains(message))) {
+                notified.add(event);
+                notifyListener(tracker, event);
                 if (event.name().equals(QUORUM)) {
-                    isTold = true;
+                    isNotified = true;
                     break;
                 }
             }
-            if (!isTold) {
+            if (!isNotified) {
                 unread++;
                 listener.quorumChanged(true, List.of());
             }
@@ -208,15 +208,15 @@ final class VotequorumScript extends Script implements Votequorum, QuorumDevice 
 
     @Override
     void event(Message event) {
-        if (told.add(event)) {
+        if (notified.add(event)) {
             List.copyOf(trackers).stream()
                     .filter(tracker -> isFor(tracker, event))
-                    .forEach(tracker -> tell(tracker, event));
+                    .forEach(tracker -> notifyListener(tracker, event));
         }
     }
 
-    private static void tell(Tracker tracker, Message event) {
-        Fields fields = event.fields();
+    private static void notifyListener(Tracker tracker, Message event) {
+        MessageFields fields = event.fields();
         switch (event.name()) {
             case "RES_NODELIST_NOTIFICATION" ->
                 tracker.listener.nodesChanged(

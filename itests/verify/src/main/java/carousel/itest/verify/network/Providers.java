@@ -21,8 +21,8 @@ public final class Providers {
             "carousel.compression.bzip2.internal.Bzip2Provider",
             "carousel.compression.zstd.internal.ZstdProvider");
 
-    private final List<CryptoProvider> cryptos = made(CRYPTO_CLASSES, CryptoProvider.class);
-    private final List<CompressionProvider> compressions = made(COMPRESSION_CLASSES, CompressionProvider.class);
+    private final List<CryptoProvider> cryptos = instantiate(CRYPTO_CLASSES, CryptoProvider.class);
+    private final List<CompressionProvider> compressions = instantiate(COMPRESSION_CLASSES, CompressionProvider.class);
 
     /** Crypto models. */
     public List<CryptoProvider> cryptos() {
@@ -42,10 +42,10 @@ public final class Providers {
                 .orElse(null);
     }
 
-    private static <T> List<T> made(List<String> classes, Class<T> type) {
+    private static <T> List<T> instantiate(List<String> classes, Class<T> type) {
         List<T> made = new ArrayList<>();
         for (String name : classes) {
-            T provider = made(name, type);
+            T provider = instantiate(name, type);
             if (provider != null) {
                 made.add(provider);
             }
@@ -53,7 +53,7 @@ public final class Providers {
         return List.copyOf(made);
     }
 
-    private static <T> @Nullable T made(String name, Class<T> type) {
+    private static <T> @Nullable T instantiate(String name, Class<T> type) {
         try {
             return type.cast(Class.forName(name).getConstructor().newInstance());
         } catch (ClassNotFoundException e) {

@@ -49,16 +49,16 @@ class ShutdownVoteTest {
     @Test
     void timeoutPreventsShutdown() {
         ShutdownVote hasty = new ShutdownVote(Runnable::run, () -> 1);
-        List<CompletableFuture<Boolean>> asked = new ArrayList<>();
+        List<CompletableFuture<Boolean>> requested = new ArrayList<>();
         hasty.add(mode -> {
             CompletableFuture<Boolean> never = new CompletableFuture<>();
-            asked.add(never);
+            requested.add(never);
             return never;
         });
         assertEquals(CorosyncStatus.BUSY, status(hasty.start(ShutdownMode.REQUEST)));
         assertThrows(
                 CancellationException.class,
-                () -> asked.get(0).get(10, TimeUnit.SECONDS),
+                () -> requested.get(0).get(10, TimeUnit.SECONDS),
                 "who was asked is told that its time is over, by the thread of the clock");
         hasty.start(ShutdownMode.REGARDLESS).join();
     }
@@ -129,17 +129,17 @@ class ShutdownVoteTest {
 
     @Test
     void cancellingRequestEndsVote() {
-        List<CompletableFuture<Boolean>> asked = new ArrayList<>();
+        List<CompletableFuture<Boolean>> requested = new ArrayList<>();
         vote.add(mode -> {
             CompletableFuture<Boolean> later = new CompletableFuture<>();
-            asked.add(later);
+            requested.add(later);
             return later;
         });
         vote.start(ShutdownMode.REQUEST).cancel(false);
-        assertTrue(asked.get(0).isCancelled(), "who was asked is told that its answer is not waited for");
+        assertTrue(requested.get(0).isCancelled(), "who was asked is told that its answer is not waited for");
         CompletableFuture<Void> second = vote.start(ShutdownMode.REQUEST);
-        assertEquals(2, asked.size());
-        asked.get(1).complete(true);
+        assertEquals(2, requested.size());
+        requested.get(1).complete(true);
         second.join();
     }
 

@@ -76,17 +76,15 @@ class KeyRulesTest {
             CmapType type = INTEGERS.get(random.nextInt(INTEGERS.size()));
             int bits = 8 * type.sizeBytes();
             BigInteger range = BigInteger.ONE.shiftLeft(bits);
-            BigInteger least = type.isSigned() ? range.shiftRight(1).negate() : BigInteger.ZERO;
+            BigInteger min = type.isSigned() ? range.shiftRight(1).negate() : BigInteger.ZERO;
             BigInteger start = switch (random.nextInt(3)) {
-                case 0 -> least;
-                case 1 -> least.add(range).subtract(BigInteger.ONE);
-                default -> least.add(new BigInteger(bits, random));
+                case 0 -> min;
+                case 1 -> min.add(range).subtract(BigInteger.ONE);
+                default -> min.add(new BigInteger(bits, random));
             };
             int step = random.nextBoolean() ? 1 : -1;
-            BigInteger expected = start.add(BigInteger.valueOf(step))
-                    .subtract(least)
-                    .mod(range)
-                    .add(least);
+            BigInteger expected =
+                    start.add(BigInteger.valueOf(step)).subtract(min).mod(range).add(min);
             CmapValue sum = Numbers.adjusted("abc", new CmapValue.IntegerValue(type, start.longValue()), step);
             assertEquals(expected.toString(), sum.toString(), type + " " + start + " " + step);
             assertEquals(type, sum.type());

@@ -168,7 +168,7 @@ final class Delivery {
      */
     private void limitAssemblies() {
         while (groups.assembledBytes() > backlog.limitBytes()) {
-            Group group = groups.withMostAssembledBytes();
+            Group group = groups.withLargestReassembly();
             GroupMember from = group.largestAssemblySender();
             for (Session session : group.sessions()) {
                 if (group.reaches(from, session)) {

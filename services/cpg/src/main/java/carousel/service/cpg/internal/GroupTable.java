@@ -62,7 +62,7 @@ final class GroupTable {
     }
 
     /** Returns the group with the most bytes of unfinished long messages. There must be a group. */
-    Group withMostAssembledBytes() {
+    Group withLargestReassembly() {
         return Collections.max(groups.values(), Comparator.comparingLong(Group::assembledBytes));
     }
 

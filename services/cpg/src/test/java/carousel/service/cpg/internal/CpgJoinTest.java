@@ -145,9 +145,9 @@ class CpgJoinTest {
     @Test
     void reportsCurrentRingAfterOwnJoinOnRequest() {
         ring.form(one, two);
-        RecordingListener asked = new RecordingListener();
+        RecordingListener requested = new RecordingListener();
         RecordingListener silent = new RecordingListener();
-        join(one, JoinRequest.of("g").withCurrentRing(), asked);
+        join(one, JoinRequest.of("g").withCurrentRing(), requested);
         ring.run();
         join(two, JoinRequest.of("g"), silent);
         ring.run();
@@ -156,7 +156,7 @@ class CpgJoinTest {
                         "members [1] left [] joined [1JOIN]",
                         "ring 1.4 [1, 2]",
                         "members [1, 2] left [] joined [2JOIN]"),
-                asked.lines);
+                requested.lines);
         assertEquals(List.of("members [1, 2] left [] joined [2JOIN]"), silent.lines);
     }
 

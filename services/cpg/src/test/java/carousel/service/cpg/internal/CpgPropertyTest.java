@@ -291,10 +291,10 @@ class CpgPropertyTest {
                 for (Sending sending : member.sendings) {
                     assertTrue(sending.result().isDone(), () -> "message " + sending.id() + " has a result");
                     String text = "message " + sending.id() + " of " + member.session.self();
-                    long told = member.events.stream()
+                    long notified = member.events.stream()
                             .filter(event -> event.text().equals(text))
                             .count();
-                    assertEquals(sending.result().isCompletedExceptionally() ? 0 : 1, told, text);
+                    assertEquals(sending.result().isCompletedExceptionally() ? 0 : 1, notified, text);
                 }
             }
         }

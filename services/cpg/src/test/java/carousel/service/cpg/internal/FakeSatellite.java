@@ -33,18 +33,19 @@ final class FakeSatellite implements ServiceContext {
         }
 
         @Override
-        public void ringChanging(List<Integer> who, List<Integer> transitional, List<Integer> members, RingId ring) {
-            who.forEach(id -> satellite(id).ringChanging(transitional, members, ring));
+        public void ringChanging(
+                List<Integer> nodeIds, List<Integer> transitional, List<Integer> members, RingId ring) {
+            nodeIds.forEach(id -> satellite(id).ringChanging(transitional, members, ring));
         }
 
         @Override
-        public void delivered(List<Integer> who, int senderNodeId, ByteBuffer message) {
-            who.forEach(id -> satellite(id).delivered(senderNodeId, message));
+        public void delivered(List<Integer> nodeIds, int senderNodeId, ByteBuffer message) {
+            nodeIds.forEach(id -> satellite(id).delivered(senderNodeId, message));
         }
 
         @Override
-        public void ringChanged(List<Integer> who) {
-            who.forEach(id -> satellite(id).ringChanged());
+        public void ringChanged(List<Integer> nodeIds) {
+            nodeIds.forEach(id -> satellite(id).ringChanged());
         }
 
         @Override

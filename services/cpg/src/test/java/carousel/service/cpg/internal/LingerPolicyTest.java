@@ -14,9 +14,9 @@ class LingerPolicyTest {
     private long nowNanos = 1_000_000;
 
     /** How often the loop lingers in so many looks. */
-    private int lingerings(int looks, int messagesEach, long apartNanos) {
+    private int lingerings(int polls, int messagesEach, long apartNanos) {
         int count = 0;
-        for (int look = 0; look < looks; look++) {
+        for (int poll = 0; poll < polls; poll++) {
             nowNanos += apartNanos;
             count += briskness.shouldLinger(messagesEach, nowNanos) ? 1 : 0;
         }

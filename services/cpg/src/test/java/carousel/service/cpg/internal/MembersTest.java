@@ -30,11 +30,11 @@ class MembersTest {
             } else {
                 assertEquals(expected.remove(member), members.remove(member));
             }
-            GroupMember asked = any(random);
-            assertEquals(expected.contains(asked), members.contains(asked));
+            GroupMember requested = any(random);
+            assertEquals(expected.contains(requested), members.contains(requested));
             assertEquals(
-                    expected.stream().anyMatch(other -> other.nodeId() == asked.nodeId()),
-                    members.hasMemberOn(asked.nodeId()));
+                    expected.stream().anyMatch(other -> other.nodeId() == requested.nodeId()),
+                    members.hasMemberOn(requested.nodeId()));
             assertEquals(List.copyOf(expected), members.list());
         }
     }

@@ -196,9 +196,9 @@ class WatchdogServiceTest {
         }
         assertTrue(done.size() > 10, done.toString());
         node.loop.advanceMillis(2000);
-        int tickled = done.size();
+        int keepalives = done.size();
         node.loop.advanceMillis(10_000);
-        assertEquals(tickled, done.size());
+        assertEquals(keepalives, done.size());
         shutDown();
         assertEquals("close", done.get(done.size() - 1));
     }

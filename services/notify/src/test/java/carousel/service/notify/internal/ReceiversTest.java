@@ -191,7 +191,7 @@ class ReceiversTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void trapHasTheObjectsOfTheMib(boolean isInform) throws Exception {
-        LinkedBlockingQueue<PDU> heard = new LinkedBlockingQueue<>();
+        LinkedBlockingQueue<PDU> received = new LinkedBlockingQueue<>();
         DefaultUdpTransportMapping transport =
                 new DefaultUdpTransportMapping(new UdpAddress(InetAddress.getLoopbackAddress(), 0));
         int port;
@@ -199,7 +199,7 @@ class ReceiversTest {
             manager.addCommandResponder(new CommandResponder() {
                 @Override
                 public <A extends Address> void processPdu(CommandResponderEvent<A> event) {
-                    heard.add(event.getPDU());
+                    received.add(event.getPDU());
                     answer(event, PDU.noError);
                 }
             });
@@ -207,7 +207,7 @@ class ReceiversTest {
             port = transport.getListenAddress().getPort();
             try (SnmpReceiver receiver = snmp(port, null, isInform)) {
                 receiver.send(LEFT);
-                PDU trap = heard.poll(30, TimeUnit.SECONDS);
+                PDU trap = received.poll(30, TimeUnit.SECONDS);
                 assertEquals(7, trap.getRequestID().getValue());
                 assertEquals(
                         List.of(
@@ -230,7 +230,7 @@ class ReceiversTest {
     /** The manager knows the engine id and the user. The passwords are never sent. */
     @Test
     void version3TrapUsesTheConfiguredUser() throws Exception {
-        LinkedBlockingQueue<PDU> heard = new LinkedBlockingQueue<>();
+        LinkedBlockingQueue<PDU> received = new LinkedBlockingQueue<>();
         SecurityProtocols protocols = new SecurityProtocols(SecurityProtocols.SecurityProtocolSet.maxCompatibility);
         USM usm = new USM(protocols, new OctetString(SnmpReceiver.engineId("manager")), 1);
         OctetString name = new OctetString("carousel");
@@ -248,14 +248,14 @@ class ReceiversTest {
             manager.addCommandResponder(new CommandResponder() {
                 @Override
                 public <A extends Address> void processPdu(CommandResponderEvent<A> event) {
-                    heard.add(event.getPDU());
+                    received.add(event.getPDU());
                 }
             });
             manager.listen();
             int port = transport.getListenAddress().getPort();
             try (SnmpReceiver receiver = snmp(port, USER, false)) {
                 receiver.send(LEFT);
-                PDU trap = heard.poll(20, TimeUnit.SECONDS);
+                PDU trap = received.poll(20, TimeUnit.SECONDS);
                 assertEquals(
                         "1.3.6.1.4.1.35488.1.3 = left",
                         trap.getVariableBindings().get(5).toString());

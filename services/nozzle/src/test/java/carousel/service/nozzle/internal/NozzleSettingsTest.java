@@ -104,9 +104,9 @@ class NozzleSettingsTest {
                 "name     | ../../bin/sh       | nozzle.name ../../bin/sh is not a valid interface name: use at most 15 bytes, without slashes or spaces",
                 "name     | aNameOfSixteenCh   | nozzle.name aNameOfSixteenCh is not a valid interface name: use at most 15 bytes, without slashes or spaces",
             })
-    void reportsInvalidSettings(String key, String value, String sentence) {
+    void reportsInvalidSettings(String key, String value, String expectedMessage) {
         assertEquals(
-                sentence,
+                expectedMessage,
                 assertThrows(NozzleSettings.InvalidSettingsException.class, () -> read(1, key, value))
                         .getMessage());
     }

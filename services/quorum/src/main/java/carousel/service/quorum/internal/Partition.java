@@ -37,7 +37,7 @@ final class Partition {
         return members.contains(nodeId);
     }
 
-    boolean had(int nodeId) {
+    boolean wasMember(int nodeId) {
         return previous.contains(nodeId);
     }
 

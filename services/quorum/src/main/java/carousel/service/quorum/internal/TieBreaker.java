@@ -29,7 +29,7 @@ final class TieBreaker {
             if (partition.has(nodeId)) {
                 return true;
             }
-            if (partition.had(nodeId)) {
+            if (partition.wasMember(nodeId)) {
                 LOG.debug(
                         "ATB_LIST found node {} in previous partition but not here, quorum denied",
                         Integer.toUnsignedString(nodeId));

@@ -118,17 +118,17 @@ class VoteMessagesTest {
         Arrays.fill(bytes, 12, 16, (byte) 0);
         switch (function) {
             case VoteMessages.RECONFIGURE -> Arrays.fill(bytes, 25, 32, (byte) 0);
-            case VoteMessages.QDEVICE_REG -> eraseBehindName(bytes, FIRST_NAME, bytes.length);
+            case VoteMessages.QDEVICE_REG -> eraseAfterName(bytes, FIRST_NAME, bytes.length);
             case VoteMessages.QDEVICE_RECONFIGURE -> {
-                eraseBehindName(bytes, OLD_NAME, NEW_NAME);
-                eraseBehindName(bytes, NEW_NAME, bytes.length);
+                eraseAfterName(bytes, OLD_NAME, NEW_NAME);
+                eraseAfterName(bytes, NEW_NAME, bytes.length);
             }
             default -> {}
         }
         return bytes;
     }
 
-    private static void eraseBehindName(byte[] bytes, int name, int end) {
+    private static void eraseAfterName(byte[] bytes, int name, int end) {
         int zero = name;
         while (bytes[zero] != 0) {
             zero++;

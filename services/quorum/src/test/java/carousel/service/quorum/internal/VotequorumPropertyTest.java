@@ -161,13 +161,13 @@ class VotequorumPropertyTest {
     void waitForAllDeniesQuorumUntilAllNodesHaveJoined() {
         holds(random -> {
             Life life = new Life(random, randomVotes(random).waitForAll());
-            boolean allWereThere = false;
+            boolean allHaveJoined = false;
             for (int step = 0; step < STEPS; step++) {
                 life.anything();
-                allWereThere |= life.rings.stream().anyMatch(ring -> life.votes(ring) == life.expectedVotes());
+                allHaveJoined |= life.rings.stream().anyMatch(ring -> life.votes(ring) == life.expectedVotes());
                 for (Set<Integer> ring : life.rings) {
-                    boolean mayGoOn = allWereThere && life.isMajority(ring);
-                    assertTrue(mayGoOn || life.quorate(ring).equals(Set.of(false)), life::toString);
+                    boolean mayBeQuorate = allHaveJoined && life.isMajority(ring);
+                    assertTrue(mayBeQuorate || life.quorate(ring).equals(Set.of(false)), life::toString);
                 }
             }
         });
@@ -287,10 +287,10 @@ class VotequorumPropertyTest {
             Life life = new Life(random, VoteSettings.nodes(nodes).lastManStanding()).allUp();
             Set<Integer> rest = new TreeSet<>(life.up);
             while (rest.size() > 2) {
-                int most = (rest.size() - 1) / 2;
+                int max = (rest.size() - 1) / 2;
                 List<Integer> shuffled = new ArrayList<>(rest);
                 Collections.shuffle(shuffled, random);
-                Set<Integer> lost = new HashSet<>(shuffled.subList(0, 1 + random.nextInt(most)));
+                Set<Integer> lost = new HashSet<>(shuffled.subList(0, 1 + random.nextInt(max)));
                 rest.removeAll(lost);
                 life.form(List.of(new TreeSet<>(rest), new TreeSet<>(lost)));
                 assertEquals(Set.of(true), life.quorate(rest), life::toString);

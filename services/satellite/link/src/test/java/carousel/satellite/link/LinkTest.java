@@ -44,29 +44,29 @@ class LinkTest {
 
     /** Writes down what it is told. */
     private static final class Notes implements LinkChannel.Listener {
-        final BlockingQueue<String> said = new LinkedBlockingQueue<>();
+        final BlockingQueue<String> output = new LinkedBlockingQueue<>();
         volatile InstantSource clock = InstantSource.system();
         volatile boolean hasAuthenticationFailed;
 
         @Override
         public void authenticated(LinkChannel channel) {
-            said.add("proved");
+            output.add("proved");
             channel.send(new Frame.Ready());
         }
 
         @Override
         public void received(LinkChannel channel, Frame frame) {
-            said.add("received " + frame);
+            output.add("received " + frame);
         }
 
         @Override
         public void closed(LinkChannel channel, String reason) {
             hasAuthenticationFailed = channel.hasAuthenticationFailed();
-            said.add("closed " + reason);
+            output.add("closed " + reason);
         }
 
         String next() throws InterruptedException {
-            return String.valueOf(said.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            return String.valueOf(output.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         }
     }
 
@@ -168,12 +168,12 @@ class LinkTest {
         ByteBuf frames = FrameCodec.encode(wire.alloc(), new Frame.Rejection("one\ntwo"));
         FrameCodec.append(frames, new Frame.Ready());
         wire.writeInbound(frames);
-        assertEquals(List.of("closed one?two"), List.copyOf(notes.said));
+        assertEquals(List.of("closed one?two"), List.copyOf(notes.output));
     }
 
     @Test
-    void connectionClosesWhenACertificateExpires(@TempDir Path folder) throws Exception {
-        Authority ours = new Authority(folder, "ours");
+    void connectionClosesWhenACertificateExpires(@TempDir Path directory) throws Exception {
+        Authority ours = new Authority(directory, "ours");
         LinkSecurity ofSatellite =
                 Certificates.security(ours.issue("edge", "serverAuth", "127.0.0.1"), LinkSecurity.Role.SATELLITE);
         LinkSecurity ofParent =
@@ -193,12 +193,12 @@ class LinkTest {
     }
 
     @Test
-    void expiryOfOwnCertificateAndAuthorityIsNearThirtyDaysBefore(@TempDir Path folder) throws Exception {
-        Map<String, String> keys = new Authority(folder, "ours").issue("edge", "serverAuth", "127.0.0.1");
+    void expiryOfOwnCertificateAndAuthorityIsNearThirtyDaysBefore(@TempDir Path directory) throws Exception {
+        Map<String, String> keys = new Authority(directory, "ours").issue("edge", "serverAuth", "127.0.0.1");
         List<CertificateExpiry> expiries =
                 Certificates.security(keys, LinkSecurity.Role.SATELLITE).expiries();
         assertEquals(
-                List.of("\"CN=edge\" in " + folder + "/edge.pem", "\"CN=ours\" in " + folder + "/ours.pem"),
+                List.of("\"CN=edge\" in " + directory + "/edge.pem", "\"CN=ours\" in " + directory + "/ours.pem"),
                 expiries.stream().map(CertificateExpiry::certificate).toList());
         CertificateExpiry own = expiries.get(0);
         assertFalse(own.isNear(own.notAfter().minus(Duration.ofDays(31))));
@@ -206,8 +206,8 @@ class LinkTest {
     }
 
     @Test
-    void parentOfARemovedAuthorityCannotResumeItsSession(@TempDir Path folder) throws Exception {
-        Authority old = new Authority(folder, "old");
+    void parentOfARemovedAuthorityCannotResumeItsSession(@TempDir Path directory) throws Exception {
+        Authority old = new Authority(directory, "old");
         LinkSecurity ofParent =
                 Certificates.security(old.issue("parent", "clientAuth", "127.0.0.1"), LinkSecurity.Role.PARENT);
         Map<String, String> keys = new HashMap<>(old.issue("edge", "serverAuth", "127.0.0.1"));
@@ -217,7 +217,7 @@ class LinkTest {
 
         keys.put(
                 "satellites.cafile",
-                new Authority(folder, "new")
+                new Authority(directory, "new")
                         .issue("other", "clientAuth", "127.0.0.1")
                         .getOrDefault("satellites.cafile", ""));
         Notes satellite = new Notes();
@@ -244,8 +244,8 @@ class LinkTest {
     }
 
     @Test
-    void certificateIsValidOnlyForItsAuthorityRoleAndAddress(@TempDir Path folder) throws Exception {
-        Authority ours = new Authority(folder, "ours");
+    void certificateIsValidOnlyForItsAuthorityRoleAndAddress(@TempDir Path directory) throws Exception {
+        Authority ours = new Authority(directory, "ours");
         Map<String, String> parent = ours.issue("parent", "clientAuth", "127.0.0.1");
         Map<String, String> satellite = ours.issue("edge", "serverAuth", "127.0.0.1");
         assertEquals(List.of("proved", "proved"), meet(parent, satellite));
@@ -254,13 +254,13 @@ class LinkTest {
         assertRejected(
                 "127.0.0.1",
                 meet(parent, ours.issue("other", "serverAuth", "127.0.0.2")).get(0));
-        Map<String, String> untrusted = new Authority(folder, "theirs").issue("stranger", "serverAuth", "127.0.0.1");
+        Map<String, String> untrusted = new Authority(directory, "theirs").issue("stranger", "serverAuth", "127.0.0.1");
         assertRejected("certification path", meet(parent, untrusted).get(0));
     }
 
     @Test
-    void readsCertificatesAsEditorsSaveThem(@TempDir Path folder) throws Exception {
-        Authority ours = new Authority(folder, "ours");
+    void readsCertificatesAsEditorsSaveThem(@TempDir Path directory) throws Exception {
+        Authority ours = new Authority(directory, "ours");
         Map<String, String> parent = ours.issue("parent", "clientAuth", "127.0.0.1");
         Map<String, String> satellite = ours.issue("edge", "serverAuth", "127.0.0.1");
         for (String name : satellite.values()) {
@@ -271,13 +271,13 @@ class LinkTest {
     }
 
     @Test
-    void reportsUnusableFile(@TempDir Path folder) throws Exception {
+    void reportsUnusableFile(@TempDir Path directory) throws Exception {
         Map<String, String> keys =
-                new HashMap<>(new Authority(folder, "ours").issue("edge", "serverAuth", "127.0.0.1"));
+                new HashMap<>(new Authority(directory, "ours").issue("edge", "serverAuth", "127.0.0.1"));
         Supplier<String> problem = () -> String.valueOf(
                 assertThrows(IOException.class, () -> Certificates.security(keys, LinkSecurity.Role.SATELLITE))
                         .getMessage());
-        Path key = Files.writeString(folder.resolve("edge.key"), "nonsense");
+        Path key = Files.writeString(directory.resolve("edge.key"), "nonsense");
         assertTrue(problem.get().contains("unencrypted PKCS #8 key in " + key), problem);
         Files.delete(key);
         assertTrue(problem.get().startsWith("satellites.keyfile " + key + " cannot be read"), problem);

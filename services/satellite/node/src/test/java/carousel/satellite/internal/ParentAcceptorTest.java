@@ -67,7 +67,7 @@ class ParentAcceptorTest {
             place = new InetSocketAddress(InetAddress.getLoopbackAddress(), free.getLocalPort());
         }
         LinkSecurity security = new LinkSecurity(key(1), LinkSecurity.Role.SATELLITE);
-        TotemListener nobody = (TotemListener) Proxy.newProxyInstance(
+        TotemListener noOpListener = (TotemListener) Proxy.newProxyInstance(
                 TotemListener.class.getClassLoader(), new Class<?>[] {TotemListener.class}, (proxy, method, words) -> {
                     if (method.getName().equals("delivered")) {
                         delivered.add((ByteBuffer) words[2]);
@@ -75,7 +75,7 @@ class ParentAcceptorTest {
                     return null;
                 });
         onLoop(() -> {
-            new SatelliteRing(ID, loop, nobody, parent).start();
+            new SatelliteRing(ID, loop, noOpListener, parent).start();
             entrance.open(loop, place, security);
         });
         onLoop(() -> {}); // it is bound by then
@@ -223,10 +223,10 @@ class ParentAcceptorTest {
 
     @Test
     void sendsNothingToNonTlsClient() throws IOException {
-        try (Socket stranger = new Socket(place.getAddress(), place.getPort())) {
-            stranger.setSoTimeout(TIMEOUT_SECONDS * 1000);
-            stranger.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            assertEquals(-1, stranger.getInputStream().read());
+        try (Socket unauthenticated = new Socket(place.getAddress(), place.getPort())) {
+            unauthenticated.setSoTimeout(TIMEOUT_SECONDS * 1000);
+            unauthenticated.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertEquals(-1, unauthenticated.getInputStream().read());
         }
     }
 
@@ -239,11 +239,11 @@ class ParentAcceptorTest {
             flood.add(new Socket(place.getAddress(), place.getPort(), elsewhere, 0));
         }
         assertLetIn(new Caller(1, hello(2, true, 8, 1, 2)));
-        for (Socket stranger : flood) {
-            stranger.setSoTimeout(TIMEOUT_SECONDS * 1000);
-            byte[] received = stranger.getInputStream().readAllBytes();
+        for (Socket unauthenticated : flood) {
+            unauthenticated.setSoTimeout(TIMEOUT_SECONDS * 1000);
+            byte[] received = unauthenticated.getInputStream().readAllBytes();
             assertTrue(received.length <= ALERT_BYTES, () -> received.length + " bytes for a stranger");
-            stranger.close();
+            unauthenticated.close();
         }
     }
 

@@ -27,7 +27,7 @@ public final class ProgramBench {
     private static final int ALL_NEW = 1 << 30;
     private static final int NO_LIMIT = Integer.MAX_VALUE;
     private static final int USUAL_LIMIT = 125_000;
-    private static final int WAY_BYTES = 56;
+    private static final int NEXT_HOP_BYTES = 56;
     private static final int LOOPBACK = 1;
     private static final int PLAN_BYTES = 48;
     private static final int ETHERNET_BYTES = 14;
@@ -76,7 +76,7 @@ public final class ProgramBench {
             kernel.install(state);
             kernel.releasePreviousState();
             for (int row : kernel.members().keySet()) {
-                knowWay(kernel, row);
+                cacheNextHop(kernel, row);
             }
             ConnectionTable connections = new ConnectionTable(
                     kernel.program().memory("connections", (long) BenchStates.CONNECTIONS * Long.BYTES));
@@ -139,15 +139,15 @@ public final class ProgramBench {
         return System.nanoTime() - TimeUnit.MINUTES.toNanos(2);
     }
 
-    private static void knowWay(KernelState kernel, int row) throws IOException {
-        int bytes = LibBpf.libbpf_num_possible_cpus() * WAY_BYTES;
-        Memory way = Structs.zeroed(bytes);
-        for (int at = 0; at < bytes; at += WAY_BYTES) {
-            way.setLong(at + 24, Long.MAX_VALUE);
-            way.setInt(at + 32, LOOPBACK);
-            way.setInt(at + 36, 1500);
+    private static void cacheNextHop(KernelState kernel, int row) throws IOException {
+        int bytes = LibBpf.libbpf_num_possible_cpus() * NEXT_HOP_BYTES;
+        Memory nextHop = Structs.zeroed(bytes);
+        for (int at = 0; at < bytes; at += NEXT_HOP_BYTES) {
+            nextHop.setLong(at + 24, Long.MAX_VALUE);
+            nextHop.setInt(at + 32, LOOPBACK);
+            nextHop.setInt(at + 36, 1500);
         }
-        kernel.program().put("ways", row, way);
+        kernel.program().put("ways", row, nextHop);
     }
 
     private static List<Load> loads() throws IOException {

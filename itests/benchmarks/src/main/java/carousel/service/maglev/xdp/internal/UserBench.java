@@ -25,7 +25,7 @@ public final class UserBench {
     private static final int CHANGES = 200;
 
     /** Odd, so that flows come in a scattered order and each once. */
-    private static final int SPREADING = 0x9e3779b1;
+    private static final int FLOW_STRIDE = 0x9e3779b1;
 
     // Places in a packet.
     private static final int ID = 4;
@@ -78,23 +78,23 @@ public final class UserBench {
     /** The longest time between two batches while another thread fills a table and installs a state; a collection for their sake is part of it. */
     private static void printPauses(Forwarder forwarder, PacketBatch batch, int length)
             throws IOException, InterruptedException {
-        AtomicLong longestNanos = new AtomicLong();
+        AtomicLong maxNanos = new AtomicLong();
         Thread packets = new Thread(() -> {
             long before = System.nanoTime();
             for (int i = 0; !Thread.currentThread().isInterrupted(); i += fill(batch, length, i, 1 << 10)) {
                 forwarder.acceptAll(batch, before, (bytes, start, end) -> true);
                 long now = System.nanoTime();
-                longestNanos.accumulateAndGet(now - before, Math::max);
+                maxNanos.accumulateAndGet(now - before, Math::max);
                 before = now;
             }
         });
         ForwardingState state = ProgramBench.state(Integer.MAX_VALUE);
         packets.start();
         print("longest pause in a change of tables, us", CHANGES, CHANGES, () -> {
-            longestNanos.set(0);
+            maxNanos.set(0);
             tableMillis(BACKENDS, MaglevTable.DEFAULT_SIZE);
             forwarder.install(state);
-            return longestNanos.get() / 1e3;
+            return maxNanos.get() / 1e3;
         });
         packets.interrupt();
         packets.join();
@@ -127,14 +127,14 @@ public final class UserBench {
     }
 
     private static int fill(PacketBatch batch, int length, int first, int flows) {
-        ByteBuffer room = batch.bytes();
+        ByteBuffer buffer = batch.bytes();
         for (; batch.hasCapacity(); batch.add(length)) {
-            int flow = ((first + batch.size()) * SPREADING) & (flows - 1);
+            int flow = ((first + batch.size()) * FLOW_STRIDE) & (flows - 1);
             int start = batch.nextStart();
-            room.putShort(start + SOURCE_PORT, (short) flow);
+            buffer.putShort(start + SOURCE_PORT, (short) flow);
             if (flows > 1 << Short.SIZE) {
-                room.putShort(start + SOURCE_END, (short) (flow >> 16));
-                room.putShort(start + ID, (short) ~(flow >> 16)); // keeps the checksum right
+                buffer.putShort(start + SOURCE_END, (short) (flow >> 16));
+                buffer.putShort(start + ID, (short) ~(flow >> 16)); // keeps the checksum right
             }
         }
         return batch.size();

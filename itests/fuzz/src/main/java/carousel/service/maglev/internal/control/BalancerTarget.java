@@ -71,8 +71,8 @@ public final class BalancerTarget {
             default -> loop.advanceMillis(1500);
         }
         group.drain();
-        Violation.unless(OWN_HOOK.equals(map.get(HOOK_KEY)), "another node has changed the hook");
-        map.keys.forEach((key, value) -> Violation.unless(
+        Violation.require(OWN_HOOK.equals(map.get(HOOK_KEY)), "another node has changed the hook");
+        map.keys.forEach((key, value) -> Violation.require(
                 MAP_KEY.matcher(key).matches()
                         && key.length() <= Icmap.MAX_KEY_LENGTH
                         && value.toString().length() <= Icmap.MAX_VALUE_BYTES,

@@ -75,13 +75,15 @@ class DecisionsTest {
 
     @Test
     void passesOversizedPacketsToNextPlane() throws IOException {
-        int most = 1500 - 24 - 28;
+        int maxPayloadBytes = 1500 - 24 - 28;
         assertEquals(
                 TestRun.TX,
-                kernel.run(Packets.udp(CLIENT, 9, States.WEB, 53, most)).action());
+                kernel.run(Packets.udp(CLIENT, 9, States.WEB, 53, maxPayloadBytes))
+                        .action());
         assertEquals(
                 TestRun.PASS,
-                kernel.run(Packets.udp(CLIENT, 9, States.WEB, 53, most + 1)).action());
+                kernel.run(Packets.udp(CLIENT, 9, States.WEB, 53, maxPayloadBytes + 1))
+                        .action());
     }
 
     @Test
@@ -144,8 +146,8 @@ class DecisionsTest {
         kernel.install(many.build());
         for (int i = 0; i < 2000; i++) {
             ByteBuffer packet = Packets.tcp(CLIENT, 9, "198.51." + i / 250 + "." + i % 250, 80, Packets.SYN);
-            Verdict.Forwarded way = assertInstanceOf(Verdict.Forwarded.class, Tracer.trace(kernel.state, packet));
-            assertEquals("a" + i, way.address());
+            Verdict.Forwarded route = assertInstanceOf(Verdict.Forwarded.class, Tracer.trace(kernel.state, packet));
+            assertEquals("a" + i, route.address());
         }
     }
 

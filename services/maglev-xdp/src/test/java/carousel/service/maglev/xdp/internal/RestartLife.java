@@ -32,13 +32,13 @@ final class RestartLife {
         }
         System.out.println("driver " + InterfaceDriver.of("balancer"));
         System.out.println("counted " + plane.counters().get("vip.dns.packets"));
-        System.out.println("ways " + way(plane, 53) + " " + way(plane, 54));
+        System.out.println("ways " + route(plane, 53) + " " + route(plane, 54));
         states.interfaces = List.of();
         plane.install(states.build());
         System.out.println("left " + (Files.exists(Pins.directory(Pins.FILE_SYSTEM, states.device)) ? 1 : 0));
     }
 
-    private static String way(XdpPlane plane, int port) {
+    private static String route(XdpPlane plane, int port) {
         return plane.trace(Packets.udp("10.9.1.5", 9, States.WEB, port, 1))
                 .getClass()
                 .getSimpleName();

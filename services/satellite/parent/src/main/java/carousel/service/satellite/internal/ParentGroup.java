@@ -127,7 +127,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
         Consumer<Integer> each = switch (message.kind()) {
             case HELD -> satellite -> roster.held(parent, satellite);
             case RELEASED -> satellite -> roster.released(parent, satellite, message.argument());
-            case UNABLE -> satellite -> roster.unable(parent, satellite);
+            case UNABLE -> satellite -> roster.markUnable(parent, satellite);
             case STATE, MOVE, DRAIN, RESUME, SPREAD -> satellite -> {};
         };
         if (roster.isKnown(parent)) { // otherwise skip it: the parent's coming STATE message covers it

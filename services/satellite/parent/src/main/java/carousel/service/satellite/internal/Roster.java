@@ -155,7 +155,7 @@ final class Roster {
         }
     }
 
-    void unable(int parent, int satellite) {
+    void markUnable(int parent, int satellite) {
         unable.computeIfAbsent(satellite, unused -> new HashSet<>()).add(parent);
         requestedParents.remove(satellite, parent);
         connectors.remove(satellite, parent);

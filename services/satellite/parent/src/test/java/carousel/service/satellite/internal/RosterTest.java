@@ -116,9 +116,9 @@ class RosterTest {
         Roster roster = new Roster(satellites(1));
         meet(roster, 1, 2);
         assertEquals(1, roster.of(1).size());
-        roster.unable(1, FIRST);
+        roster.markUnable(1, FIRST);
         assertEquals(1, roster.of(2).size());
-        roster.unable(2, FIRST);
+        roster.markUnable(2, FIRST);
         assertEquals(1, roster.of(1).size() + roster.of(2).size(), "one goes on trying");
         assertEquals(0, roster.of(3).size());
     }

@@ -13,12 +13,12 @@ import java.util.Map;
  * Chains the data planes as on a node: the kernel program first, then the user-space plane for the packets it passes
  * on.
  */
-public final class NodePlanes implements DataPlane, AutoCloseable {
+public final class ChainedPlanes implements DataPlane, AutoCloseable {
     private final DetachedPlane kernel = new DetachedPlane();
     private final MemoryPlane userSpace = new MemoryPlane(System::nanoTime);
 
     /** Loads nothing before the first state. */
-    public NodePlanes() {}
+    public ChainedPlanes() {}
 
     @Override
     public String name() {

@@ -12,13 +12,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks all invariants against the stored corpus, earlier findings and recorded traffic. */
-class CorpusTest {
+class KnetCorpusTest {
     private static final Path CORPUS = Path.of("src/test/resources/corpus");
     private static final Path RECORDINGS = Path.of("../recordings/src/main/resources/vectors");
 
     @ParameterizedTest
-    @EnumSource(Target.class)
-    void storedInputsHold(Target target) throws IOException {
+    @EnumSource(KnetTarget.class)
+    void storedInputsKeepTheInvariants(KnetTarget target) throws IOException {
         List<Path> inputs;
         try (Stream<Path> files = Files.list(CORPUS.resolve(target.label()))) {
             inputs = files.sorted().toList();
@@ -30,17 +30,17 @@ class CorpusTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Target.class)
-    void recordedTrafficHolds(Target target) throws IOException {
+    @EnumSource(KnetTarget.class)
+    void recordedTrafficKeepsTheInvariants(KnetTarget target) throws IOException {
         List<String> names = new ArrayList<>();
-        Seeds.make(target, RECORDINGS, (name, input) -> {
+        KnetSeeds.make(target, RECORDINGS, (name, input) -> {
             run(target, name, input);
             names.add(name);
         });
         assertTrue(names.size() > 10, names.size() + " seeds of " + target);
     }
 
-    private static void run(Target target, String name, byte[] input) {
+    private static void run(KnetTarget target, String name, byte[] input) {
         try {
             target.run(input);
         } catch (RuntimeException e) {

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HexFormat;
 
 /** Reads typed fields of a recording. A missing field or a wrong type causes a {@link Mismatch}. */
-final class Fields {
-    private Fields() {}
+final class JsonFields {
+    private JsonFields() {}
 
     static JsonNode field(JsonNode object, String name, int datagram) {
         JsonNode value = object.get(name);

@@ -9,18 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** An IPC client that stores the messages it receives and runs event loop tasks immediately. */
-public final class HeardClient implements IpcClient {
-    private static final int MOST_MESSAGE_BYTES = 1 << 20;
+public final class RecordingClient implements IpcClient {
+    private static final int MAX_MESSAGE_BYTES = 1 << 20;
     private static final int PROCESS_ID = 4711;
 
     private final DirectLoop loop = new DirectLoop();
-    private final List<ByteBuffer> answers = new ArrayList<>();
+    private final List<ByteBuffer> responses = new ArrayList<>();
     private final List<ByteBuffer> events = new ArrayList<>();
     private boolean open = true;
 
     /** Returns the responses in order. The caller clears the list. */
-    public List<ByteBuffer> answers() {
-        return answers;
+    public List<ByteBuffer> responses() {
+        return responses;
     }
 
     /** Returns the events in order. The caller clears the list. */
@@ -45,7 +45,7 @@ public final class HeardClient implements IpcClient {
 
     @Override
     public int maxMessageBytes() {
-        return MOST_MESSAGE_BYTES;
+        return MAX_MESSAGE_BYTES;
     }
 
     @Override
@@ -54,8 +54,8 @@ public final class HeardClient implements IpcClient {
     }
 
     @Override
-    public void respond(ByteBuffer answer) {
-        answers.add(copy(answer, ByteBuffer.allocate(0)));
+    public void respond(ByteBuffer response) {
+        responses.add(copy(response, ByteBuffer.allocate(0)));
     }
 
     @Override

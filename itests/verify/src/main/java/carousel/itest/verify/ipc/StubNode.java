@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** A stub node that supplies only its id. */
-public final class StandInNode implements Node {
+public final class StubNode implements Node {
     private final int nodeId;
 
     /** A node of this id. */
-    public StandInNode(int nodeId) {
+    public StubNode(int nodeId) {
         this.nodeId = nodeId;
     }
 

@@ -3,7 +3,7 @@ package carousel.itest.fuzz;
 import java.util.Locale;
 
 /** The targets of {@code carousel fuzz knet}. */
-enum Target {
+enum KnetTarget {
     /** Unencrypted datagrams. */
     CLEAR(ClearTarget.class),
     /** Datagrams that pass the HMAC check. */
@@ -17,7 +17,7 @@ enum Target {
 
     private final Class<?> entry;
 
-    Target(Class<?> entry) {
+    KnetTarget(Class<?> entry) {
         this.entry = entry;
     }
 

@@ -15,28 +15,29 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Creates seed inputs from recorded libknet traffic (knet-wire 11), so that the fuzzer starts with valid packets. */
-final class Seeds {
-    private static final int LONGEST_SEED_BYTES = 4096;
+final class KnetSeeds {
+    private static final int MAX_SEED_BYTES = 4096;
     private static final int DATA_HEADER_BYTES = 14;
     private static final int NODE_OFFSET = 2;
     private static final int COMPRESS_OFFSET = 8;
     private static final int FRAGMENT_COUNT_OFFSET = 11;
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
-    private Seeds() {}
+    private KnetSeeds() {}
 
     /** Passes each seed of a target, with its file name, to the consumer. */
-    static void make(Target target, Path recordings, BiConsumer<String, byte[]> taker) throws IOException {
+    static void make(KnetTarget target, Path recordings, BiConsumer<String, byte[]> consumer) throws IOException {
         try (Stream<Path> files = Files.list(recordings)) {
             for (Path file : files.filter(path -> path.toString().endsWith(".json"))
                     .sorted()
                     .toList()) {
-                makeOf(target, file, taker);
+                extractSeeds(target, file, consumer);
             }
         }
     }
 
-    private static void makeOf(Target target, Path file, BiConsumer<String, byte[]> taker) throws IOException {
+    private static void extractSeeds(KnetTarget target, Path file, BiConsumer<String, byte[]> consumer)
+            throws IOException {
         String name = file.getFileName().toString().replace(".json", "");
         JsonNode root = MAPPER.readTree(file.toFile());
         List<byte[]> packets = new ArrayList<>();
@@ -47,28 +48,28 @@ final class Seeds {
                         given, given.length + datagram.path("zeros").asInt()));
             }
         }
-        boolean isSealed = root.path("crypto").isArray();
+        boolean isEncrypted = root.path("crypto").isArray();
         switch (target) {
             case CLEAR, SEALED -> {
-                if (!isSealed) {
-                    taker.accept(name, sequence(packets));
+                if (!isEncrypted) {
+                    consumer.accept(name, sequence(packets));
                 }
             }
             case CRYPTO -> {
                 byte[] first = packets.get(0);
-                byte[] input = new byte[3 + Math.min(first.length, LONGEST_SEED_BYTES)];
+                byte[] input = new byte[3 + Math.min(first.length, MAX_SEED_BYTES)];
                 input[0] = (byte) name.hashCode();
                 input[1] = (byte) (name.hashCode() >> Byte.SIZE);
                 System.arraycopy(first, 0, input, 3, input.length - 3);
-                taker.accept(name, input);
+                consumer.accept(name, input);
             }
             case DECOMPRESSOR -> {
-                if (!isSealed) {
-                    streams(name, packets, taker);
+                if (!isEncrypted) {
+                    streams(name, packets, consumer);
                 }
             }
             // its inputs are choices, not packets
-            case SEQUENCE -> taker.accept(name, Arrays.copyOf(packets.get(packets.size() - 1), 64));
+            case SEQUENCE -> consumer.accept(name, Arrays.copyOf(packets.get(packets.size() - 1), 64));
         }
     }
 
@@ -76,10 +77,10 @@ final class Seeds {
     private static byte[] sequence(List<byte[]> packets) {
         ByteArrayOutputStream input = new ByteArrayOutputStream();
         for (byte[] packet : packets) {
-            if (packet.length > NODE_OFFSET + 1 && input.size() + packet.length + 3 <= LONGEST_SEED_BYTES) {
+            if (packet.length > NODE_OFFSET + 1 && input.size() + packet.length + 3 <= MAX_SEED_BYTES) {
                 byte[] known = packet.clone();
                 known[NODE_OFFSET] = 0;
-                known[NODE_OFFSET + 1] = Victim.TWO_LINKS;
+                known[NODE_OFFSET + 1] = LinkManagerHarness.TWO_LINKS;
                 input.write(0);
                 input.write(known.length >> Byte.SIZE);
                 input.write(known.length);
@@ -89,12 +90,12 @@ final class Seeds {
         return input.toByteArray();
     }
 
-    private static void streams(String name, List<byte[]> packets, BiConsumer<String, byte[]> taker) {
+    private static void streams(String name, List<byte[]> packets, BiConsumer<String, byte[]> consumer) {
         List<CompressionProvider> models = DecompressorTarget.models();
         int number = 0;
         for (byte[] packet : packets) {
             if (packet.length <= DATA_HEADER_BYTES
-                    || packet.length > LONGEST_SEED_BYTES
+                    || packet.length > MAX_SEED_BYTES
                     || packet[1] != 0
                     || packet[FRAGMENT_COUNT_OFFSET] != 1) {
                 continue;
@@ -104,7 +105,7 @@ final class Seeds {
                     byte[] input = new byte[2 + packet.length - DATA_HEADER_BYTES];
                     input[0] = (byte) model;
                     System.arraycopy(packet, DATA_HEADER_BYTES, input, 2, input.length - 2);
-                    taker.accept(name + "-" + number++, input);
+                    consumer.accept(name + "-" + number++, input);
                 }
             }
         }

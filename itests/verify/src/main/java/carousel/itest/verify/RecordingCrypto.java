@@ -18,35 +18,35 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /** Decrypts and encrypts the packets of one recording with every crypto model that supports its ciphers. */
-final class Seals {
-    private static final int LONGEST_PACKET_BYTES = 65_562;
+final class RecordingCrypto {
+    private static final int MAX_PACKET_BYTES = 65_562;
     private static final int SALT_BYTES = 16;
 
     /** Providers with a preset random source, used only to re-encrypt recorded packets. */
-    private static final List<CryptoProvider> STEERED =
-            SteeredRandom.make(() -> withCounterMode(new Providers().cryptos()));
+    private static final List<CryptoProvider> FIXED_SALT_PROVIDERS =
+            PresetRandom.make(() -> withCounterMode(new Providers().cryptos()));
 
-    private record Opener(CryptoProvider steered, PacketCrypto crypto) {}
+    private record Opener(CryptoProvider fixedSalt, PacketCrypto crypto) {}
 
     private final SortedMap<Integer, CryptoSettings> slots;
     private final Map<Integer, List<Opener>> openers = new TreeMap<>();
-    private final ByteBuffer work = ByteBuffer.allocate(LONGEST_PACKET_BYTES + 1024);
+    private final ByteBuffer work = ByteBuffer.allocate(MAX_PACKET_BYTES + 1024);
 
     /** {@link Mismatch} when no model has the cipher and hash of a slot. */
-    Seals(SortedMap<Integer, CryptoSettings> slots) {
+    RecordingCrypto(SortedMap<Integer, CryptoSettings> slots) {
         this.slots = slots;
         slots.forEach((number, settings) -> {
-            List<Opener> able = new ArrayList<>();
-            for (CryptoProvider provider : STEERED) {
+            List<Opener> capable = new ArrayList<>();
+            for (CryptoProvider provider : FIXED_SALT_PROVIDERS) {
                 Opener opener = opener(provider, settings);
                 if (opener != null) {
-                    able.add(opener);
+                    capable.add(opener);
                 }
             }
-            if (able.isEmpty()) {
+            if (capable.isEmpty()) {
                 throw new Mismatch(Mismatch.WHOLE_FILE, "no crypto provider supports " + settings);
             }
-            openers.put(number, able);
+            openers.put(number, capable);
         });
     }
 
@@ -97,12 +97,12 @@ final class Seals {
         boolean isFirst = true;
         for (Opener opener : openers(slot)) {
             work.clear();
-            boolean isOpened = opener.crypto().open(ByteBuffer.wrap(sealed), work);
-            byte @Nullable [] plain = isOpened ? Arrays.copyOf(work.array(), work.position()) : null;
+            boolean isDecrypted = opener.crypto().open(ByteBuffer.wrap(sealed), work);
+            byte @Nullable [] plain = isDecrypted ? Arrays.copyOf(work.array(), work.position()) : null;
             if (!isFirst && !Arrays.equals(first, plain)) {
                 throw new Mismatch(
                         datagram,
-                        "the crypto models disagree: " + opener.steered().model() + " decrypts it differently");
+                        "the crypto models disagree: " + opener.fixedSalt().model() + " decrypts it differently");
             }
             first = plain;
             isFirst = false;
@@ -126,7 +126,7 @@ final class Seals {
      * @param recorded the encrypted packet, or a prefix of it that contains the salt
      * @return one packet for each model
      */
-    List<byte[]> sealAgain(int datagram, int slot, byte[] plain, byte[] recorded) {
+    List<byte[]> reencrypt(int datagram, int slot, byte[] plain, byte[] recorded) {
         List<byte[]> sealed = new ArrayList<>();
         CryptoSettings settings = settings(slot);
         for (Opener opener : openers(slot)) {
@@ -138,13 +138,13 @@ final class Seals {
             }
             byte[] salt = Arrays.copyOf(recorded, SALT_BYTES);
             // a model may take its salt from the source as it is, or encrypt it first
-            byte @Nullable [] result = sealWith(opener.steered(), settings, salt, salt, plain);
+            byte @Nullable [] result = sealWith(opener.fixedSalt(), settings, salt, salt, plain);
             if (result == null) {
-                result = sealWith(opener.steered(), settings, decrypted(settings, salt), salt, plain);
+                result = sealWith(opener.fixedSalt(), settings, decrypted(settings, salt), salt, plain);
             }
             if (result == null) {
                 throw new Mismatch(
-                        datagram, "crypto model " + opener.steered().model() + " did not use the recorded salt");
+                        datagram, "crypto model " + opener.fixedSalt().model() + " did not use the recorded salt");
             }
             sealed.add(result);
         }
@@ -153,7 +153,7 @@ final class Seals {
 
     private byte @Nullable [] sealWith(
             CryptoProvider provider, CryptoSettings settings, byte[] random, byte[] wantedSalt, byte[] plain) {
-        SteeredRandom.give(random);
+        PresetRandom.preset(random);
         work.clear();
         try (PacketCrypto crypto = provider.newPacketCrypto(settings)) {
             crypto.seal(ByteBuffer.wrap(plain), work);
@@ -182,10 +182,10 @@ final class Seals {
     }
 
     private List<Opener> openers(int slot) {
-        List<Opener> able = openers.get(slot);
-        if (able == null) {
+        List<Opener> capable = openers.get(slot);
+        if (capable == null) {
             throw new Mismatch(Mismatch.WHOLE_FILE, "the recording does not define crypto slot " + slot);
         }
-        return able;
+        return capable;
     }
 }

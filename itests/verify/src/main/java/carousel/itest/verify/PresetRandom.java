@@ -9,21 +9,21 @@ import java.util.function.Supplier;
  * A random source that returns preset bytes. Crypto models take their salts from a {@link java.security.SecureRandom},
  * so a model created while this is the preferred provider can reproduce a recorded packet.
  */
-final class SteeredRandom extends Provider {
+final class PresetRandom extends Provider {
     private static final long serialVersionUID = 1L;
 
     private static final String NAME = "CarouselRecordedSalts";
 
     private static byte[] next = new byte[0];
 
-    private SteeredRandom() {
+    private PresetRandom() {
         super(NAME, "1", "gives recorded salts");
         putService(new Service(this, "SecureRandom", NAME, Source.class.getName(), null, null));
     }
 
     /** Creates an object whose random source returns the preset bytes. */
     static synchronized <T> T make(Supplier<T> maker) {
-        Security.insertProviderAt(new SteeredRandom(), 1);
+        Security.insertProviderAt(new PresetRandom(), 1);
         try {
             return maker.get();
         } finally {
@@ -32,7 +32,7 @@ final class SteeredRandom extends Provider {
     }
 
     /** Sets the bytes that every later request returns. */
-    static void give(byte[] bytes) {
+    static void preset(byte[] bytes) {
         next = bytes.clone();
     }
 

@@ -36,7 +36,7 @@ import carousel.ipc.internal.cmap.CmapIpcService;
 import carousel.ipc.internal.cpg.CpgIpcService;
 import carousel.ipc.internal.quorum.QuorumIpcService;
 import carousel.ipc.internal.votequorum.VotequorumIpcService;
-import carousel.itest.verify.ipc.StandInNode;
+import carousel.itest.verify.ipc.StubNode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -52,35 +52,33 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 
 /** Fakes the node's services for the IPC server. A call succeeds or fails, either immediately or after a delay. */
-final class PretendedServices {
+final class FakeServices {
     private static final int NODE = 1;
     private static final int REFUSED = 1;
     private static final int LATER = 2;
     private static final int REFUSED_LATER = 3;
-    private static final int WAYS = 4;
+    private static final int REACTIONS = 4;
     private static final RingId RING = new RingId(NODE, 8);
     private static final ByteBuffer SHARED = ByteBuffer.allocate(16 << 20).order(ByteOrder.nativeOrder());
 
     private final List<Runnable> unsettled = new ArrayList<>();
-    private int way;
+    private int reaction;
 
     /** Returns the named IPC service, backed by these fakes. */
     IpcService service(String name) {
         return switch (name) {
-            case "cmap" -> new CmapIpcService(pretended(Cmap.class));
-            case "cfg" -> new CfgIpcService(pretended(Cfg.class), new StandInNode(NODE));
-            case "cpg" -> new CpgIpcService(pretended(Cpg.class), new StandInNode(NODE), pretended(SharedMemory.class));
-            case "quorum" -> new QuorumIpcService(pretended(Quorum.class));
-            default ->
-                new VotequorumIpcService(
-                        pretended(BundleContext.class), pretended(Votequorum.class), new StandInNode(NODE));
+            case "cmap" -> new CmapIpcService(fake(Cmap.class));
+            case "cfg" -> new CfgIpcService(fake(Cfg.class), new StubNode(NODE));
+            case "cpg" -> new CpgIpcService(fake(Cpg.class), new StubNode(NODE), fake(SharedMemory.class));
+            case "quorum" -> new QuorumIpcService(fake(Quorum.class));
+            default -> new VotequorumIpcService(fake(BundleContext.class), fake(Votequorum.class), new StubNode(NODE));
         };
     }
 
     /** Sets the reaction to the next call, and whether pending tasks run before it. */
     void decide(int number) {
-        way = number % WAYS;
-        if (number / WAYS % 2 == 0) {
+        reaction = number % REACTIONS;
+        if (number / REACTIONS % 2 == 0) {
             settle();
         }
     }
@@ -94,7 +92,7 @@ final class PretendedServices {
         }
     }
 
-    private <T> T pretended(Class<T> kind) {
+    private <T> T fake(Class<T> kind) {
         return kind.cast(
                 Proxy.newProxyInstance(kind.getClassLoader(), new Class<?>[] {kind}, (proxy, method, arguments) -> {
                     Object[] given = arguments == null ? new Object[0] : arguments;
@@ -107,19 +105,19 @@ final class PretendedServices {
             case "toString" -> kind.getSimpleName();
             case "track", "trackAll" -> {
                 if (kind == Cmap.class) { // the others never refuse it
-                    refuseIfSo();
+                    failIfConfigured();
                 }
-                tellOf(arguments[arguments.length - 1]);
-                yield pretended(method.getReturnType());
+                scheduleNotification(arguments[arguments.length - 1]);
+                yield fake(method.getReturnType());
             }
             case "join" -> {
-                refuseIfSo();
+                failIfConfigured();
                 yield joined((JoinRequest) arguments[0], (GroupListener) arguments[1]);
             }
             case "trackRing" -> (AutoCloseable) () -> {};
             case "state" -> new QuorumState(true, true, RING, List.of(NODE));
-            case "device" -> pretended(QuorumDevice.class);
-            case "offer" -> way == 0;
+            case "device" -> fake(QuorumDevice.class);
+            case "offer" -> reaction == 0;
             case "self" -> new GroupMember(NODE, 1);
             case "open" -> region((Integer) arguments[1]);
             case "close", "abandon" -> null;
@@ -127,19 +125,19 @@ final class PretendedServices {
         };
     }
 
-    private void refuseIfSo() {
-        if (way == REFUSED) {
+    private void failIfConfigured() {
+        if (reaction == REFUSED) {
             throw new CorosyncException(CorosyncStatus.ACCESS, "Simulated denial.");
         }
     }
 
     private CompletableFuture<@Nullable Object> later(@Nullable Object result) {
         CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
-        Runnable settle = way == REFUSED || way == REFUSED_LATER
+        Runnable settle = reaction == REFUSED || reaction == REFUSED_LATER
                 ? () -> future.completeExceptionally(
                         new CorosyncException(CorosyncStatus.TRY_AGAIN, "Simulated temporary failure."))
                 : () -> future.complete(result);
-        if (way == LATER || way == REFUSED_LATER) {
+        if (reaction == LATER || reaction == REFUSED_LATER) {
             unsettled.add(settle);
         } else {
             settle.run();
@@ -168,8 +166,8 @@ final class PretendedServices {
     }
 
     /** Sends a new listener one notification, immediately or later. */
-    private void tellOf(Object listener) {
-        Runnable telling = () -> {
+    private void scheduleNotification(Object listener) {
+        Runnable notification = () -> {
             if (listener instanceof QuorumListener quorum) {
                 quorum.membershipChanged(new MembershipChange(RING, List.of(NODE), List.of(NODE), List.of()));
                 quorum.quorumChanged(new QuorumState(true, true, RING, List.of(NODE)));
@@ -184,21 +182,21 @@ final class PretendedServices {
             }
         };
         boolean isQuorum = listener instanceof QuorumListener || listener instanceof VotequorumListener;
-        if (isQuorum && way != LATER) {
-            telling.run();
+        if (isQuorum && reaction != LATER) {
+            notification.run();
         } else {
-            unsettled.add(telling);
+            unsettled.add(notification);
         }
     }
 
     private CpgSession joined(JoinRequest request, GroupListener listener) {
-        CpgSession session = pretended(CpgSession.class);
+        CpgSession session = fake(CpgSession.class);
         GroupMember self = new GroupMember(NODE, request.processId());
         unsettled.add(() -> {
             listener.membershipChanged(new GroupChange(
                     "g", List.of(self), List.of(), List.of(new GroupChange.Changed(self, GroupChange.Reason.JOIN))));
             listener.ringChanged(RING, List.of(NODE));
-            listener.delivered(self, ByteBuffer.allocate(way));
+            listener.delivered(self, ByteBuffer.allocate(reaction));
         });
         return session;
     }

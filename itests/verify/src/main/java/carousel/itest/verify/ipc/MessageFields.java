@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /** A message's fields by name: numbers ({@code Long}), texts and bytes as hexadecimal digits ({@code String}), lists of numbers. */
-final class Fields {
+final class MessageFields {
     private final Map<String, Object> values = new LinkedHashMap<>();
 
     Map<String, Object> all() {
         return values;
     }
 
-    Fields put(String name, Object value) {
+    MessageFields put(String name, Object value) {
         values.put(name, value);
         return this;
     }

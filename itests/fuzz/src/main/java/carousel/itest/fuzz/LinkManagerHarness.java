@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * on two static links, host 3 on a static and a dynamic one, and host 9. Attackers have the addresses of the first two; they may
  * call themselves what they like, but what host 9 sends has to get through when they are done.
  */
-final class Victim implements KnetListener, AutoCloseable {
+final class LinkManagerHarness implements KnetListener, AutoCloseable {
     static final int ID = 1;
     static final int TWO_LINKS = 2;
     static final int DYNAMIC = 3;
@@ -49,9 +49,9 @@ final class Victim implements KnetListener, AutoCloseable {
     private static final int HOSTS = 3;
 
     /** 32 messages in work for each host and 32 kept for the next, of the longest length and a page more (knet-wire 3.5). */
-    private static final int MOST_REASSEMBLY_BYTES = (HOSTS + 1) * 32 * (65_536 + 4096);
+    private static final int MAX_REASSEMBLY_BYTES = (HOSTS + 1) * 32 * (65_536 + 4096);
 
-    private static final int LONGEST_PACKET_BYTES = 65_507;
+    private static final int MAX_PACKET_BYTES = 65_507;
     private static final int FRAGMENT_BYTES = 1000;
 
     private static final Providers PROVIDERS = new Providers();
@@ -76,7 +76,7 @@ final class Victim implements KnetListener, AutoCloseable {
      * @param sealed how the peers seal their packets
      * @param opened how they open those of the victim
      */
-    Victim(List<CryptoSettings> slots, UnaryOperator<byte[]> sealed, UnaryOperator<byte[]> opened) {
+    LinkManagerHarness(List<CryptoSettings> slots, UnaryOperator<byte[]> sealed, UnaryOperator<byte[]> opened) {
         this.sealed = sealed;
         this.opened = opened;
         KnetComponent component = new KnetComponent();
@@ -105,7 +105,7 @@ final class Victim implements KnetListener, AutoCloseable {
         addLink(HONEST, 0, false);
         clock.runMillis(START_MILLIS);
         for (int host : new int[] {TWO_LINKS, DYNAMIC, HONEST}) {
-            Violation.unless(isConnected(host), "host " + host + " is not up before the attack");
+            Violation.require(isConnected(host), "host " + host + " is not up before the attack");
         }
     }
 
@@ -121,8 +121,8 @@ final class Victim implements KnetListener, AutoCloseable {
     }
 
     /** In clear. */
-    static Victim inClear() {
-        return new Victim(List.of(), packet -> packet, packet -> packet);
+    static LinkManagerHarness unencrypted() {
+        return new LinkManagerHarness(List.of(), packet -> packet, packet -> packet);
     }
 
     Knet knet() {
@@ -132,7 +132,7 @@ final class Victim implements KnetListener, AutoCloseable {
     /** Feeds one packet as from a link of a host, and checks that it is accounted for. */
     void attack(int host, int link, byte[] packet) {
         // transports hand over neither empty packets nor longer ones
-        if (packet.length > 0 && packet.length <= LONGEST_PACKET_BYTES) {
+        if (packet.length > 0 && packet.length <= MAX_PACKET_BYTES) {
             feed(host, link, packet);
         }
     }
@@ -148,17 +148,17 @@ final class Victim implements KnetListener, AutoCloseable {
     /** What has to hold when an attack is over. */
     void check() {
         run(1);
-        Violation.unless(
-                knet.reassemblyMemoryBytes() <= MOST_REASSEMBLY_BYTES,
+        Violation.require(
+                knet.reassemblyMemoryBytes() <= MAX_REASSEMBLY_BYTES,
                 "incomplete messages hold " + knet.reassemblyMemoryBytes() + " bytes");
         for (NodeReport report : knet.connectivity().view().reports()) {
-            Violation.unless(report.peers().size() <= HOSTS, "reports on unknown nodes are kept");
+            Violation.require(report.peers().size() <= HOSTS, "reports on unknown nodes are kept");
         }
-        Violation.unless(isConnected(HONEST), "the link to the honest peer went down");
+        Violation.require(isConnected(HONEST), "the link to the honest peer went down");
         int pongsBefore = honestPongs;
         feed(HONEST, 0, sealed.apply(ping(honestSequence)));
         run(1);
-        Violation.unless(honestPongs > pongsBefore, "the honest peer's ping is not answered");
+        Violation.require(honestPongs > pongsBefore, "the honest peer's ping is not answered");
         expectDelivered("a short message", List.of(message(10)), message(10));
         byte[] longMessage = message(2 * FRAGMENT_BYTES + 500);
         List<byte[]> fragments = new ArrayList<>();
@@ -168,16 +168,16 @@ final class Victim implements KnetListener, AutoCloseable {
         expectDelivered("a fragmented message", fragments, longMessage);
     }
 
-    private void expectDelivered(String what, List<byte[]> fragments, byte[] expected) {
+    private void expectDelivered(String description, List<byte[]> fragments, byte[] expected) {
         honestSequence++;
         delivered.clear();
         for (int i = 0; i < fragments.size(); i++) {
             int number = fragments.size() == 1 ? 0 : i + 1;
             feed(HONEST, 0, sealed.apply(data(HONEST, honestSequence, 0, fragments.size(), number, fragments.get(i))));
         }
-        Violation.unless(
+        Violation.require(
                 delivered.size() == 1 && Arrays.equals(delivered.get(0), expected),
-                what + " of the honest peer does not get through");
+                description + " of the honest peer does not get through");
     }
 
     /**
@@ -186,7 +186,7 @@ final class Victim implements KnetListener, AutoCloseable {
      */
     private void feed(int host, int link, byte[] packet) {
         if (inject(host, link, packet)) {
-            Violation.unless(!inject(host, link, packet), "a repeated fragment is not counted");
+            Violation.require(!inject(host, link, packet), "a repeated fragment is not counted");
         }
     }
 
@@ -204,7 +204,7 @@ final class Victim implements KnetListener, AutoCloseable {
         boolean isControl = controls == 1 && data == 0 && drops == 0 && deliveries == 0;
         boolean isRefused = controls == 0 && data == 0 && drops == 1 && deliveries == 0;
         boolean isData = controls == 0 && data == 1 && drops + deliveries <= 1;
-        Violation.unless(
+        Violation.require(
                 isControl || isRefused || isData,
                 "one packet counts as " + drops + " drops, " + controls + " control packets, " + data
                         + " data packets, " + deliveries + " deliveries");
@@ -266,7 +266,7 @@ final class Victim implements KnetListener, AutoCloseable {
 
     @Override
     public void received(int sourceHostId, ByteBuffer message) {
-        Violation.unless(message.hasRemaining(), "an empty message is delivered");
+        Violation.require(message.hasRemaining(), "an empty message is delivered");
         byte[] bytes = new byte[message.remaining()];
         message.get(message.position(), bytes);
         delivered.add(bytes);
@@ -298,9 +298,9 @@ final class Victim implements KnetListener, AutoCloseable {
             ByteBuffer header = ByteBuffer.wrap(plain);
             if (Header.type(header, 0) == Header.TYPE_PING) {
                 Header.convertToResponse(header, 0, Header.TYPE_PONG, host);
-                byte[] answer = sealed.apply(plain);
+                byte[] response = sealed.apply(plain);
                 loop.execute(() -> network.inject(
-                        VirtualNetwork.address(host, link, false), VirtualNetwork.address(ID, link, false), answer));
+                        VirtualNetwork.address(host, link, false), VirtualNetwork.address(ID, link, false), response));
             } else if (Header.type(header, 0) == Header.TYPE_PONG && host == HONEST) {
                 honestPongs++;
             }

@@ -12,19 +12,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** One file of recorded libknet traffic (knet-wire 11). */
-final class Recording {
+final class KnetRecording {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String FORMAT = "knet-vector-1";
 
     final String fileName;
     final JsonNode root;
 
-    private Recording(String fileName, JsonNode root) {
+    private KnetRecording(String fileName, JsonNode root) {
         this.fileName = fileName;
         this.root = root;
     }
 
-    static Recording read(Path file) throws UnusableFileException {
+    static KnetRecording read(Path file) throws UnusableFileException {
         JsonNode root;
         try {
             root = MAPPER.readTree(file.toFile());
@@ -42,7 +42,7 @@ final class Recording {
         if (!root.path("datagrams").isArray()) {
             throw new UnusableFileException(file, "\"datagrams\" is not an array");
         }
-        return new Recording(file.getFileName().toString(), root);
+        return new KnetRecording(file.getFileName().toString(), root);
     }
 
     int datagramCount() {
@@ -60,7 +60,7 @@ final class Recording {
     }
 
     int hostId(boolean ofA) {
-        return Fields.number(node(ofA), "host_id", Mismatch.WHOLE_FILE);
+        return JsonFields.number(node(ofA), "host_id", Mismatch.WHOLE_FILE);
     }
 
     /** The fragment size that libknet found, 0 when the file does not say. */
@@ -79,7 +79,7 @@ final class Recording {
     /** Numbers of the links between the nodes. */
     List<Integer> links() {
         List<Integer> numbers = new ArrayList<>();
-        root.path("links").forEach(link -> numbers.add(Fields.number(link, "id", Mismatch.WHOLE_FILE)));
+        root.path("links").forEach(link -> numbers.add(JsonFields.number(link, "id", Mismatch.WHOLE_FILE)));
         return numbers.isEmpty() ? List.of(0) : numbers;
     }
 
@@ -102,23 +102,23 @@ final class Recording {
     SortedMap<Integer, CryptoSettings> slots(boolean ofA) {
         SortedMap<Integer, CryptoSettings> slots = new TreeMap<>();
         for (JsonNode slot : root.path("crypto")) {
-            String model = Fields.text(slot, "model", Mismatch.WHOLE_FILE);
+            String model = JsonFields.text(slot, "model", Mismatch.WHOLE_FILE);
             slots.put(
-                    Fields.number(slot, "slot", Mismatch.WHOLE_FILE),
+                    JsonFields.number(slot, "slot", Mismatch.WHOLE_FILE),
                     new CryptoSettings(
                             slot.path(ofA ? "modela" : "modelb").asText(model),
-                            Fields.text(slot, "cipher", Mismatch.WHOLE_FILE),
-                            Fields.text(slot, "hash", Mismatch.WHOLE_FILE),
-                            Fields.hex(
-                                    Fields.field(root, "keys", Mismatch.WHOLE_FILE),
-                                    Fields.text(slot, "key", Mismatch.WHOLE_FILE),
+                            JsonFields.text(slot, "cipher", Mismatch.WHOLE_FILE),
+                            JsonFields.text(slot, "hash", Mismatch.WHOLE_FILE),
+                            JsonFields.hex(
+                                    JsonFields.field(root, "keys", Mismatch.WHOLE_FILE),
+                                    JsonFields.text(slot, "key", Mismatch.WHOLE_FILE),
                                     Mismatch.WHOLE_FILE)));
         }
         return slots;
     }
 
     private JsonNode node(boolean ofA) {
-        JsonNode nodes = Fields.field(root, "nodes", Mismatch.WHOLE_FILE);
-        return Fields.field(nodes, ofA ? "A" : "B", Mismatch.WHOLE_FILE);
+        JsonNode nodes = JsonFields.field(root, "nodes", Mismatch.WHOLE_FILE);
+        return JsonFields.field(nodes, ofA ? "A" : "B", Mismatch.WHOLE_FILE);
     }
 }

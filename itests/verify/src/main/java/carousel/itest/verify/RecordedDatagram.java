@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One datagram as stored in a recording. */
-final class Datagram {
+final class RecordedDatagram {
     /** Indicates that the recording does not specify the datagram's crypto slot. */
     static final int UNKNOWN_SLOT = -1;
 
@@ -32,19 +32,21 @@ final class Datagram {
     private final JsonNode json;
 
     /** Reads a datagram, or throws {@link Mismatch} if it is invalid. */
-    Datagram(JsonNode json) {
+    RecordedDatagram(JsonNode json) {
         this.json = json;
-        number = Fields.number(json, "n", Mismatch.WHOLE_FILE);
-        String direction = Fields.text(json, "dir", number);
+        number = JsonFields.number(json, "n", Mismatch.WHOLE_FILE);
+        String direction = JsonFields.text(json, "dir", number);
         isFromA = direction.equals("A>B");
         if (!isFromA && !direction.equals("B>A")) {
             throw new Mismatch(number, "\"dir\" is " + direction + ", expected A>B or B>A");
         }
         link = json.path("link").asInt(0);
-        lengthBytes = Fields.number(json, "len", number);
+        lengthBytes = JsonFields.number(json, "len", number);
         isCut = json.path("cut").asBoolean();
-        byte[] given = Fields.hex(json, "hex", number);
-        bytes = json.has("zeros") ? Arrays.copyOf(given, given.length + Fields.number(json, "zeros", number)) : given;
+        byte[] given = JsonFields.hex(json, "hex", number);
+        bytes = json.has("zeros")
+                ? Arrays.copyOf(given, given.length + JsonFields.number(json, "zeros", number))
+                : given;
         if (isCut ? bytes.length > lengthBytes : bytes.length != lengthBytes) {
             throw new Mismatch(number, "the datagram has " + bytes.length + " bytes, but \"len\" is " + lengthBytes);
         }
@@ -61,7 +63,7 @@ final class Datagram {
 
     /** Returns the hash of the complete bytes of a truncated datagram. */
     String sha256() {
-        return Fields.text(json, "sha256", number);
+        return JsonFields.text(json, "sha256", number);
     }
 
     /** Returns the number of the datagram of which this one is a prefix, or -1. */
@@ -72,7 +74,7 @@ final class Datagram {
     /** What libknet delivered when it got this datagram, of a recording of a scripted peer. */
     List<JsonNode> delivers() {
         List<JsonNode> delivers = new ArrayList<>();
-        Fields.field(json, "delivers", number).forEach(delivers::add);
+        JsonFields.field(json, "delivers", number).forEach(delivers::add);
         return delivers;
     }
 
@@ -85,6 +87,6 @@ final class Datagram {
         if (decoded == null) {
             throw new Mismatch(number, "the field \"decoded\" is missing");
         }
-        return Fields.number(decoded, name, number);
+        return JsonFields.number(decoded, name, number);
     }
 }
