@@ -58,7 +58,8 @@ public interface Node {
     default void startsWith(CompletionStage<?> prerequisite) {}
 
     /**
-     * Returns the datagrams of the latest membership changes, oldest first. The future fails as for {@link #status}.
+     * Returns the recorded Totem datagrams that formed the latest rings, oldest first, for diagnosis. The future fails
+     * as for {@link #status}.
      */
     default CompletableFuture<List<RingDatagram>> membershipDatagrams() {
         return CompletableFuture.completedFuture(List.of());

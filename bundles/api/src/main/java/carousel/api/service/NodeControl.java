@@ -78,7 +78,7 @@ public interface NodeControl {
     /** Returns access to the node's counters. */
     NodeStatistics statistics();
 
-    /** Forces the node into the gather state, so that a new ring is formed ({@code runtime.force_gather}). */
+    /** Forces the node to form a new ring, as the cmap key {@code runtime.force_gather} does. */
     void gather();
 
     /** Returns whether a key change is in progress: a new key is prepared, or the old key is still accepted. */

@@ -27,11 +27,11 @@ public record FailoverSettings(
     /** The default of {@code totem.quarantine_time}. */
     public static final long DEFAULT_QUARANTINE_MILLIS = 10_000;
 
-    /** Corosync's exact timing. A ring member starts with these settings. */
+    /** Disables these features, which gives Corosync's exact timing. A ring member starts with these settings. */
     public static final FailoverSettings OFF = new FailoverSettings(false, 0, 0, 0, Map.of(), 0);
 
     /**
-     * Copies the votes.
+     * Validates the settings and makes an immutable copy of {@code votes}.
      *
      * @throws IllegalArgumentException if the eviction time is shorter than the token timeout
      */

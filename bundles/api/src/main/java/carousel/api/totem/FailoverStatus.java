@@ -29,7 +29,7 @@ public record FailoverStatus(
 
     /** The ways in which failed members are evicted. */
     public enum Mode {
-        /** All members support fast eviction, whose time does not depend on the size of the ring. */
+        /** All members support fast eviction, so the time to evict a failed member does not grow with the ring. */
         FAST,
         /** Some members use Corosync's timing, so all evictions wait for the token and consensus timeouts. */
         MIXED,

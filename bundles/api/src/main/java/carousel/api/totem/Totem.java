@@ -52,14 +52,14 @@ public interface Totem extends AutoCloseable {
     boolean multicastAs(int senderNodeId, MessageGroup group, ByteBuffer header, ByteBuffer payload);
 
     /**
-     * Enables or disables calls of {@link TotemListener#tokenSent}. Enabling them also requests the token if an idle
-     * ring is holding it.
+     * Enables or disables the callback {@link TotemListener#tokenSent}, which runs after each token visit. Enabling it
+     * also requests the token if an idle ring is holding it.
      */
     void wantTokenSteps(boolean wanted);
 
     /**
-     * Signals that the services are synchronised for the current ring. Messages that were queued before the ring change
-     * can be sent again (D-6).
+     * Signals that the services are synchronised for the current ring. Sending then resumes for the messages that were
+     * queued before the ring change (protocol rule D-6).
      */
     void synchronised();
 
@@ -75,9 +75,7 @@ public interface Totem extends AutoCloseable {
     /** Resets the counters to 0. */
     void clearStatistics();
 
-    /**
-     * Forces this member into the gather state. A new ring and a synchronisation follow ({@code runtime.force_gather}).
-     */
+    /** Forces this member to form a new ring, as the cmap key {@code runtime.force_gather} does. */
     void gather();
 
     /**
@@ -105,7 +103,7 @@ public interface Totem extends AutoCloseable {
      */
     default void setFailover(FailoverSettings settings) {}
 
-    /** Signals that {@link TotemNetwork#connectivity} has new measurements or notes. */
+    /** Signals that {@link TotemNetwork#connectivity} has new path measurements or new state from a peer. */
     default void connectivityChanged() {}
 
     /**
@@ -130,7 +128,7 @@ public interface Totem extends AutoCloseable {
 
     /**
      * Leaves the ring cleanly. This member sends its queued messages for at most one token timeout, announces that it
-     * is leaving (X-1), and stops. The method does not block.
+     * is leaving (protocol rule X-1), and stops. The method does not block.
      *
      * @param done runs on the event loop when this member has stopped
      */

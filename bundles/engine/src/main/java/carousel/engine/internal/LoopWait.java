@@ -8,15 +8,15 @@ import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits for tasks on the event loop without deadlocking when the caller is the loop itself. */
+/** Waits for tasks on the event loop, without deadlocking if the caller is on the event loop itself. */
 final class LoopWait {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private LoopWait() {}
 
     /**
-     * Waits for a task that was submitted to the loop. If the loop has stopped or hangs, logs {@code otherwise}
-     * followed by the reason.
+     * Waits for a task that was submitted to the event loop. If the loop has stopped or hangs, logs the text {@code
+     * otherwise} and the reason.
      */
     static void await(EventLoop loop, CountDownLatch done, String otherwise) {
         if (loop.inEventLoop()) {

@@ -78,7 +78,7 @@ public final class NodeComponent implements Node {
                 new ProcessExit(exit));
     }
 
-    /** Starts the node. The available services are already bound at this point, so the first ring includes them. */
+    /** Starts the node. The available cluster services are already bound, so they take part in the first ring. */
     @Activate
     void activate() {
         String file = bundle.getProperty("carousel.conf");
@@ -137,7 +137,7 @@ public final class NodeComponent implements Node {
         lifecycle.delayStartUntil(prerequisite);
     }
 
-    /** Serves bundles that were compiled against 0.2.0. */
+    /** Keeps the deprecated method working for bundles that were compiled against Carousel 0.2.0. */
     @Override
     @SuppressWarnings("deprecation")
     public void startsWith(CompletionStage<?> prerequisite) {

@@ -57,10 +57,8 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
 
     /** Provides configuration changes and controls the process that the node runs in. */
     interface Owner extends ConfigurationChanges.Source {
-        /** Returns the directory for persistent state. */
         Path stateDirectory();
 
-        /** Applies new logging settings. */
         void log(LoggingConfiguration settings) throws IOException;
 
         /** Signals that all services are synchronised with the ring. */
@@ -88,20 +86,21 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     private final EngineServiceContext port;
     private final MembershipLog membershipLog = new MembershipLog();
     private List<Integer> transitionalMembers = List.of();
-    /** The ring starts when both conditions are met: the start delay has passed, and all components are ready. */
+    /**
+     * Counts down the two conditions for starting the ring: the start delay has passed, and all components are ready.
+     */
     private int pendingStartConditions = 2;
 
     private boolean started;
-    /** Set when a service was attached that the current ring has not synchronised. A new ring has been requested. */
+    /** Set while a newly attached service waits for the next ring, which will synchronise it. */
     private boolean outdated;
 
     private boolean stopped;
-    /** Set while the node leaves the ring. */
+    /** The callback to run when the node has left the ring; null unless the node is leaving. */
     private @Nullable Runnable whenLeft;
     /** Set when a service's message was rejected, because a synchronisation was running or the queue was full. */
     private boolean hasRejectedMessage;
 
-    /** Creates the node without starting it. */
     NodeEngine(
             ClusterConfiguration configuration,
             EventLoop loop,
@@ -242,7 +241,6 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         return ring;
     }
 
-    /** Returns a snapshot of the node's status. */
     NodeStatus status() {
         ClusterConfiguration configuration = live.get();
         TreeMap<Integer, String> nodeNames = new TreeMap<>();
@@ -310,7 +308,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         owner.synchronised();
     }
 
-    /** Calls the services of the last round. Services that were attached later wait for the next round. */
+    /** Calls the services that took part in the last synchronisation, but not those that were attached since. */
     private void eachSynchronised(Consumer<ClusterService> call) {
         services.each(service -> {
             if (synchronisation.includes(service)) {
@@ -333,7 +331,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         }
     }
 
-    /** Notifies the services before they are detached, so that the watchdog stays armed. */
+    /** Reports the node's failure to the services before they are detached, so that the watchdog stays armed. */
     private void reportFailure() {
         services.each(service -> {
             if (service instanceof NodeFailureListener listener) {
@@ -371,24 +369,21 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     }
 
     /**
-     * Returns whether a message may be queued now. A message queued after this node's barrier would remain in the
-     * transitional queue when the round ends.
+     * Returns whether a service may queue a message now. During a synchronisation, only {@code syncProcess} may: a
+     * message queued after this node's barrier message would be left unsent in the transitional send queue.
      */
     private boolean mayMulticast() {
         return !stopped && (synchronisation.isComplete() || synchronisation.isProcessing());
     }
 
-    /** See {@link Synchronisation#servicesOf}. */
     Set<Integer> servicesOf(int nodeId) {
         return synchronisation.servicesOf(nodeId);
     }
 
-    /** Returns the running configuration. */
     ClusterConfiguration configuration() {
         return live.get();
     }
 
-    /** See {@link Knet#openChannel}. */
     Channel openChannel(int number, ChannelListener listener) {
         return knet.openChannel(number, listener);
     }

@@ -56,7 +56,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
-    /** The Corosync build features that Carousel also has. "systemd" stands for {@code sd_notify}. */
+    /** The features listed in Corosync's "built-in features" log line. "systemd" means {@code sd_notify} support. */
     private static final String FEATURES = "systemd";
 
     private final BundleContext bundle;
@@ -175,7 +175,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         return (settings, nodeLoop, listener) -> direct.open(configuration, nodeLoop, listener);
     }
 
-    /** Creates and starts the node. Runs on the event loop. */
+    /** Creates and starts the node. Call it on the event loop. */
     private void createEngine(ClusterConfiguration configuration, KnetFactory links, RingIdFile ringId) {
         if (!state.compareAndSet(State.STARTING, State.RUNNING)) {
             return; // the component was deactivated in the meantime
@@ -267,7 +267,6 @@ final class NodeLifecycle implements NodeEngine.Owner {
         }
     }
 
-    /** See {@link carousel.api.node.Node#delayStartUntil}. */
     void delayStartUntil(CompletionStage<?> prerequisite) {
         onLoop(steps::componentStarting);
         Futures.whenDone(
@@ -326,7 +325,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         });
     }
 
-    /** Publishes readiness on another thread, because service listeners may block. */
+    /** Sets the "ready" service property on another thread, because OSGi service listeners may block. */
     private void ready() {
         Futures.logFailure(
                 CompletableFuture.runAsync(registration::publishReady), LOG, "Publishing that the node is ready");

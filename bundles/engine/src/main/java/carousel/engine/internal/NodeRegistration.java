@@ -23,9 +23,9 @@ final class NodeRegistration {
     }
 
     /**
-     * Registers the node.
+     * Registers the node as a service, unless it stops in the meantime.
      *
-     * @param running returns false if the node has stopped in the meantime; it must do so before {@link #unregister} is called
+     * @param running whether the node still runs; it must turn false before {@link #unregister} is called
      */
     void register(BooleanSupplier running) {
         ServiceRegistration<Node> made = bundle.registerService(Node.class, node, null);

@@ -10,8 +10,8 @@ import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 
 /**
- * Waits for the bundles that the framework starts after the engine. The last of them is hot deployment, which installs
- * the contents of the deploy directory before the framework continues.
+ * Waits for the bundles that the OSGi framework starts after the engine. The last one is the hot deployment bundle,
+ * which installs the contents of the deploy directory before startup continues.
  */
 final class PendingBundleStarts {
     private PendingBundleStarts() {}

@@ -49,7 +49,9 @@ public final class ProcessEnvironment {
             cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable FlightRecorder flightRecorder;
 
-    /** Loads the node's code into memory. Provided by the launcher; null in other frameworks. */
+    /**
+     * Preloads the node's classes, so that it needs no disk access later. Null unless Carousel's launcher provides it.
+     */
     @Reference(
             target = "(carousel.resident=true)",
             policy = ReferencePolicy.DYNAMIC,
@@ -60,7 +62,7 @@ public final class ProcessEnvironment {
     private final SystemdNotifier serviceManager =
             new SystemdNotifier(System.getenv(SystemdNotifier.ADDRESS_VARIABLE), () -> datagrams);
 
-    // All guarded by this.
+    // The next four fields are guarded by this object's lock.
     private @Nullable LogTargets targets;
     private @Nullable ProcessControl process;
     private @Nullable LoggingConfiguration logging;
@@ -122,7 +124,7 @@ public final class ProcessEnvironment {
         }
     }
 
-    /** Returns when all code of the node is in memory. Reads the disk, so it must not be called on the loop. */
+    /** Preloads the node's code into memory. This reads the disk, so do not call it on the event loop. */
     void loadCode() {
         Runnable load = residentCode;
         if (load != null) {

@@ -41,7 +41,7 @@ public final class ReplaceableConfigurationReader implements ConfigurationReader
 
     private final BundleContext context;
 
-    /** Guarded by this, as is the registration. */
+    /** The current reader, if any. This field and {@code registration} are guarded by this object's lock. */
     private @Nullable ConfigurationReader reader;
 
     private @Nullable ServiceRegistration<ConfigurationReader> registration;

@@ -26,7 +26,6 @@ final class StartupProgress {
         }
     }
 
-    /** Records that a component has started. */
     void componentStarted() {
         if (pendingComponents > 0 && --pendingComponents == 0) {
             componentsReady.run();

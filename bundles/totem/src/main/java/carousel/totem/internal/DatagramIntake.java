@@ -130,7 +130,7 @@ final class DatagramIntake {
     private ValidationResult validateAddresses(int senderNodeId, ByteBuffer datagram, int at) {
         int target = Header.target(datagram, at);
         if (target != 0 && target != context.nodeId) {
-            return ValidationResult.NOT_FOR_US; // N-2: Corosync's knet filter applies the same test
+            return ValidationResult.NOT_FOR_US; // Corosync drops these in its knet filter (protocol rule N-2).
         }
         MessageType type = Header.type(datagram, at);
         int claimed = Header.nodeId(datagram, at);
@@ -158,7 +158,7 @@ final class DatagramIntake {
         };
     }
 
-    /** Stores a message in its window and delivers all messages up to the next gap (D-1). */
+    /** Stores a received message and delivers all messages up to the next missing one (protocol rule D-1). */
     private void messageReceived(ByteBuffer datagram, int at, int length) {
         if (!RingIdField.matches(datagram, at + Mcast.RING_OFFSET, context.ringId)) {
             gathering.foreignDatagramReceived(

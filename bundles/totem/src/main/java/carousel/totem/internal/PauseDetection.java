@@ -6,9 +6,9 @@ import carousel.totem.internal.wire.MessageType;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that this process was not scheduled for a long time (P-1; the engine logs the warning of P-2). After such a
- * pause the receive queue holds stale datagrams from a ring that has continued without this node, so joins among them
- * must not be processed.
+ * Detects that this process was not scheduled for a long time (protocol rule P-1). The receive queue then holds stale
+ * datagrams from a ring that has continued without this node, so the join messages among them must be ignored. The
+ * engine logs the scheduling warning (P-2).
  */
 final class PauseDetection {
     private static final int RECORDS_PER_TOKEN = 5;
@@ -28,7 +28,7 @@ final class PauseDetection {
         record();
     }
 
-    /** Restarts the timer with the new token timeout. The old interval may be longer than the new pause threshold. */
+    /** Restarts the timer for a new token timeout. The old interval could otherwise be mistaken for a pause. */
     void settingsChanged() {
         if (record.isRunning()) {
             start();
@@ -36,9 +36,9 @@ final class PauseDetection {
     }
 
     /**
-     * Starts flushing when a join arrives after a pause (P-1). The receive queue belongs to the network and cannot be
-     * drained from here. It is empty once the event loop has run the overdue timer, so all datagrams are discarded
-     * until then. A current join that is discarded by mistake will be retransmitted.
+     * Starts discarding datagrams when a join message arrives after a pause (protocol rule P-1). This class cannot
+     * drain the receive queue, so it discards everything until the overdue timer runs, by which time the queue is
+     * empty. A current join that is discarded by mistake will be retransmitted.
      */
     void received(MessageType type) {
         if (type != MessageType.JOIN || isFlushing) {

@@ -62,8 +62,8 @@ public final class RingContext {
     /** Members that have sent a leave message since the last installation (J-4). */
     public final NodeSet leavers = new NodeSet();
     /**
-     * Messages of the installed ring. None are added once a new ring is being committed, so this also serves as the
-     * saved state of X-4.
+     * The messages of the installed ring. None are added while a new ring forms, so they are still intact if that ring
+     * fails (protocol rule X-4).
      */
     public MessageWindow ringWindow;
     /** Messages of the ring being recovered, which encapsulate those of the old ring. */
@@ -71,13 +71,13 @@ public final class RingContext {
     /** Sequence number of the last delivered message. */
     public int highDelivered;
     /**
-     * Set from the transitional configuration until the owner has synchronised. New messages then use the transitional
-     * send queue (D-6).
+     * Set from the transitional configuration until the services are synchronised. New messages then go to the
+     * transitional send queue (protocol rule D-6).
      */
     public boolean waitingForTransition;
     /**
-     * Set from the regular configuration until the owner has synchronised. Reassembly then uses the transitional state
-     * (D-5).
+     * Set from the regular configuration until the services are synchronised. Fragments then go to the transitional
+     * reassembly buffers (protocol rule D-5).
      */
     public boolean transitionalStreams;
 

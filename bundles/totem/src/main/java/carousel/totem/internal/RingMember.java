@@ -36,13 +36,15 @@ public final class RingMember implements Totem {
     private final LoopTimer leaveTimer;
     private boolean wantTokenSteps;
 
-    /** The installed ring at the previous token visit. */
+    /** The ring that was installed at the time of the previous token visit. */
     private RingId visitedRing = RingId.NONE;
 
     /** The last ring whose token has returned after the installation, which proves that all members installed it. */
     private RingId confirmedRing = RingId.NONE;
 
-    /** The ring in which a requested gather is waiting for that confirmation. */
+    /**
+     * The ring in which {@link #gather} was called. The gather is deferred until that ring is {@link #confirmedRing}.
+     */
     private RingId gatherRequestedIn = RingId.NONE;
 
     /** Runs when this member has left. */
@@ -74,7 +76,7 @@ public final class RingMember implements Totem {
             context.fail(notLoaded);
             return;
         }
-        RingId first = new RingId(context.nodeId, stored + 1); // start above the last committed ring
+        RingId first = new RingId(context.nodeId, stored + 1); // Start above the last stored ring (protocol rule A-2).
         context.ringId = first;
         context.installedRingId = first;
         context.ringSequenceMax = first.sequence();
@@ -177,8 +179,8 @@ public final class RingMember implements Totem {
         if (confirmedRing.equals(context.installedRingId)) {
             states.gather(GatherReason.REQUESTED);
         } else {
-            // A join would abort the recovery of members that have not installed this ring yet. They would then see
-            // this node leave and rejoin, and discard its partly received messages.
+            // Defer the gather. A join message now would abort the recovery of members that have not installed this
+            // ring yet. They would see this node leave and rejoin, and discard its partly received messages.
             gatherRequestedIn = context.installedRingId;
             hold.requestToken();
         }
@@ -255,8 +257,8 @@ public final class RingMember implements Totem {
     }
 
     /**
-     * Runs after each token visit (T-16). Calls the listener's token step, completes a pending leave, reports free
-     * space in the send queue, and starts a deferred gather.
+     * Runs after each token visit (protocol rule T-16). Calls {@code tokenSent} on the listener, completes a pending
+     * leave, reports free space in the send queue, and starts a deferred gather.
      */
     private void visitEnded() {
         if (context.running && wantTokenSteps && states.is(RingState.OPERATIONAL)) {

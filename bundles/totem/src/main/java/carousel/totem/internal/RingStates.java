@@ -157,7 +157,9 @@ public final class RingStates {
         }
     }
 
-    /** Moves from RECOVERY to OPERATIONAL and replaces the old ring. The order of the steps matters (I rules). */
+    /**
+     * Moves from RECOVERY to OPERATIONAL and replaces the old ring. The protocol's I rules fix the order of the steps.
+     */
     public void install() {
         installation.deliverRecovered();
         installation.announceTransition(recovery.transitional());

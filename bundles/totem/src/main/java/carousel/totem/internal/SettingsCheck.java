@@ -8,7 +8,7 @@ import carousel.totem.internal.wire.Header;
 final class SettingsCheck {
     private static final int MIN_TIMEOUT_MILLIS = 30;
     private static final int MIN_HOLD_MILLIS = 14;
-    /** Space for two message headers, the packing header and some data. */
+    /** The smallest MTU that fits two message headers, the packing header and some data. */
     private static final int MIN_NET_MTU_BYTES = 256;
 
     private static final int MAX_PERCENT = 100;

@@ -6,7 +6,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Counters of a member. */
+/** The protocol counters of one ring member. */
 public final class Statistics {
     /** The number of failed gather rounds after which a warning is logged (P-3). */
     public static final int MAX_QUIET_ROUNDS = 3;

@@ -35,7 +35,7 @@ public final class ProcessExit {
         exit(
                 status,
                 StackWalker.getInstance()
-                        .walk(frames -> frames.skip(2) // this method and NodeLifecycle
+                        .walk(frames -> frames.skip(2) // skips this method and NodeLifecycle
                                 .findFirst()
                                 .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
                                 .orElse("an unknown place")));

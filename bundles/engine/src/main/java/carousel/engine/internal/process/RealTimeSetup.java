@@ -50,8 +50,8 @@ public final class RealTimeSetup {
             return;
         }
         if (processors == 1) {
-            // The loop spins while a JIT compiler thread replaces the code that it calls. With real-time priority it
-            // would starve that thread on the only CPU, and so stall the token.
+            // The event loop thread spins while a JIT compiler thread replaces code that it calls. With real-time
+            // priority it would starve the compiler thread on the only CPU, and so stall the token.
             LOG.info("Using priority {} instead of SCHED_RR, because there is only one CPU", MIN_NICE);
             setNice(MIN_NICE);
             return;

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns when the event loop has not run for so long that the ring may consider the node failed, for example because the
- * machine was suspended or overloaded. Corosync's main loop does the same (logging 8).
+ * machine was suspended or overloaded. Corosync logs the same warning (logging reference, section 8).
  */
 public final class SchedulingMonitor {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -33,7 +33,7 @@ public final class SchedulingMonitor {
         timer = loop.newTimer(this::check);
     }
 
-    /** Sets the token timeout and restarts the timer, because the old interval may be longer than the new threshold. */
+    /** Sets the token timeout. Restarts the timer, whose old interval could otherwise be mistaken for a pause. */
     public void setTokenMillis(long millis) {
         boolean isOther = tokenMillis != millis;
         tokenMillis = millis;
@@ -42,7 +42,7 @@ public final class SchedulingMonitor {
         }
     }
 
-    /** Returns the recorded misses, newest first. */
+    /** Returns the recorded scheduling pauses, newest first. */
     public List<SchedulingMiss> misses() {
         return List.copyOf(misses);
     }

@@ -13,8 +13,8 @@ public final class StateDirectory {
     private StateDirectory() {}
 
     /**
-     * Returns the state directory and creates it if necessary. Uses {@code system.state_dir} if that is set. Otherwise
-     * prefers the instance's own directory to Corosync's, which the node may not be allowed to write.
+     * Returns the state directory and creates it if necessary. Uses {@code system.state_dir} if that is set, otherwise
+     * {@code instanceState}, and only then Corosync's default directory, which the node may not be allowed to write.
      *
      * @throws IOException if the directory is not writable; the message names it and the reason
      */
@@ -30,10 +30,10 @@ public final class StateDirectory {
             throw new IOException("Cannot make state directory " + directory + ": " + FileErrors.reason(e), e);
         }
         if (Files.isWritable(directory)) {
-            return directory; // It may be full, but an existing ring id file needs no space.
+            return directory; // A full disk is fine: an existing ring id file is overwritten in place.
         }
         try {
-            // Only an attempt reveals the reason.
+            // Try to create a file, to get the operating system's reason for the error message.
             Files.delete(Files.createTempFile(directory, ".probe", null));
         } catch (IOException e) {
             throw new IOException("Cannot write to state directory " + directory + ": " + FileErrors.reason(e), e);

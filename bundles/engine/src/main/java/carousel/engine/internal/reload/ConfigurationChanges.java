@@ -26,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  * again after they are resolved.
  */
 public final class ConfigurationChanges {
-    /** Provides new configurations. */
     public interface Source {
-        /** Reads the configuration file. */
+        /** Reads the configuration file again. */
         ConfigurationDraft draft(ClusterConfiguration running) throws ConfigurationException;
 
         /** Returns the running configuration with one key changed. */
@@ -41,7 +40,6 @@ public final class ConfigurationChanges {
         /** Returns whether the node has stopped, so that no change can be applied. */
         boolean isStopped();
 
-        /** Returns whether a node is in the ring. */
         boolean isMember(int nodeId);
 
         /** Notifies the node and its services of an applied change. */
@@ -74,7 +72,7 @@ public final class ConfigurationChanges {
         return apply(plan.get(), ClusterService::configurationReread);
     }
 
-    /** Starts to read the file, which the result applies later. */
+    /** Starts reading corosync.conf in the background. The returned object applies it later. */
     public PendingReload readAgain() {
         ClusterConfiguration running = live.get();
         CompletableFuture<ConfigurationDraft> read =
@@ -109,7 +107,7 @@ public final class ConfigurationChanges {
     private CompletableFuture<ReloadPlan> planAndApply(
             ConfigurationDraft draft, BiConsumer<ClusterService, ReloadPlan> notification) {
         ClusterConfiguration running = live.get();
-        // The check looks at the log files that the configuration names.
+        // The check accesses the configured log files, so it runs outside the event loop.
         return files.run("Checking the configuration", FileOperations.Wait.SHORT, () -> draft.plan(running))
                 .thenCompose(plan -> planned(draft, running, plan, notification));
     }
@@ -145,8 +143,8 @@ public final class ConfigurationChanges {
     }
 
     /**
-     * Rejects a new id for a running member. That member would reject the change itself, and all others would then drop
-     * its packets. Rejecting it everywhere gives the administrator an error instead.
+     * Rejects a change of a running member's node id. That member would keep its old id, and all other nodes would then
+     * drop its packets. Rejecting the change on every node gives the administrator an error instead.
      */
     private void checkMembersKeepTheirIds(ReloadPlan plan) throws ConfigurationException {
         List<ConfigurationProblem> problems = new ArrayList<>();

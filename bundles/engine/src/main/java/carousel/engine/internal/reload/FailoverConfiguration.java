@@ -13,7 +13,7 @@ import java.util.TreeMap;
 final class FailoverConfiguration {
     private static final long DEFAULT_TOKEN_MILLIS = 3000;
 
-    /** Keeps the sum of all votes within an int. */
+    /** The cap on one node's votes, which keeps the sum of all votes within an int. */
     private static final long MAX_VOTES = 1 << 20;
 
     private FailoverConfiguration() {}
@@ -60,7 +60,10 @@ final class FailoverConfiguration {
                 configuration.totem().tokenMillis());
     }
 
-    /** An administrator who sets the coefficient or the consensus timeout relies on the time that they add. */
+    /**
+     * Returns how long a member must be silent before it is evicted. Includes {@code token_coefficient} and {@code
+     * consensus} only if they are set explicitly, because the administrator then relies on the added time.
+     */
     private static long evictionMillis(ClusterConfiguration configuration) {
         long tokenMillis = configuration.keys().containsKey("totem.token_coefficient")
                 ? configuration.totem().tokenMillis()
@@ -77,7 +80,10 @@ final class FailoverConfiguration {
         return votes;
     }
 
-    /** Errs on the high side, because a majority of these votes must be quorate without the help of a device. */
+    /**
+     * Returns the cluster's total votes, including a quorum device. Overestimates if in doubt, because nodes with more
+     * than half of this total must be quorate even without the device.
+     */
     private static int expectedVotes(QuorumConfiguration quorum, Map<Integer, Integer> votes) {
         long total = votes.values().stream().mapToLong(Integer::longValue).sum();
         QuorumConfiguration.Device device = quorum.device();
@@ -89,7 +95,7 @@ final class FailoverConfiguration {
         return (int) Math.min(expected == null ? total : Math.max(expected, total), Integer.MAX_VALUE);
     }
 
-    /** Hashes the settings that must be equal on all nodes. The nodes compare it to report mismatches. */
+    /** Hashes the settings that must be equal on all nodes. The nodes compare hashes to report mismatches. */
     private static int digest(ClusterConfiguration configuration) {
         QuorumConfiguration quorum = configuration.quorum();
         Map<Integer, Integer> votes = votes(configuration);

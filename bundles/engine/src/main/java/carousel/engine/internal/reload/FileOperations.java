@@ -14,19 +14,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the file operations of a configuration change on another thread, in order. For the event loop only.
+ * Runs the file operations of a configuration change in order, on another thread. Call it only on the event loop.
  *
- * <p>The loop waits for an operation, but for less than the token timeout. It waits because a Corosync daemon switches
- * to a new key as soon as the token returns, so this node must read the key before it passes the token on. It stops
- * waiting because a stalled disk must not cost the node its membership.
+ * <p>The event loop waits for each operation, because a Corosync daemon switches to a new cluster key as soon as the
+ * token returns, so this node must read the key before it forwards the token. The wait is shorter than the token
+ * timeout, so that a stalled disk does not get the node evicted.
  */
 public final class FileOperations {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final long IDLE_SECONDS = 5;
 
-    /** How long the loop waits. A reload reads, checks and opens log files, in less than one token timeout in total. */
+    /** How long the event loop waits, as a divisor of the token timeout. A reload's waits total less than one. */
     enum Wait {
-        /** For reading a key. Giving up too early on a busy machine would cost the ring. */
+        /** For reading corosync.conf and the key. A node that misses a key change drops out of the ring. */
         LONG(2),
         SHORT(5);
 
@@ -41,10 +41,10 @@ public final class FileOperations {
     private final Executor thread;
     private final LongSupplier tokenMillis;
 
-    /** The last operation that the loop has stopped waiting for. */
+    /** The last operation that the event loop gave up waiting for. */
     private CompletableFuture<?> overdue = CompletableFuture.completedFuture(null);
 
-    /** Uses a thread that exists only while there is work. */
+    /** Creates an instance whose worker thread exits when it is idle. */
     public FileOperations(EventLoop loop, LongSupplier tokenMillis) {
         this(
                 loop,
@@ -66,10 +66,11 @@ public final class FileOperations {
     }
 
     /**
-     * Runs an operation.
+     * Runs a file operation on the worker thread and waits a limited time for it.
      *
      * @param description what the operation does, for the log
-     * @return a future that is complete already if the disk responded in time, and otherwise completes on the loop
+     * @return a future that is already complete if the disk responded in time, and otherwise completes on the event
+     *     loop
      */
     <T> CompletableFuture<T> run(String description, Wait wait, Callable<T> operation) {
         CompletableFuture<T> result = new CompletableFuture<>();

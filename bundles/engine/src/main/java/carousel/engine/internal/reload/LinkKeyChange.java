@@ -4,7 +4,7 @@ import carousel.api.crypto.ClusterSecret;
 import carousel.api.transport.LinkKeys;
 import java.util.function.Consumer;
 
-/** Takes the key of TLS links through the same three phases as the keys of knet. Used on the loop only. */
+/** Rotates the key of TLS links in knet's three phases: prepare, activate, clean up. Use it only on the event loop. */
 final class LinkKeyChange {
     private enum Phase {
         IDLE,
@@ -22,7 +22,7 @@ final class LinkKeyChange {
         this.links = links;
     }
 
-    /** Sets the key without phases, which is right while no link uses it. */
+    /** Replaces the key in one step. This is safe only if no link uses the old key. */
     void replace(ClusterSecret key) {
         enter(Phase.IDLE, LinkKeys.of(key));
     }
@@ -34,7 +34,7 @@ final class LinkKeyChange {
         }
     }
 
-    /** Drops a prepared key, unless it is in use. */
+    /** Discards the new key if it is prepared but not yet activated. */
     void forget() {
         if (phase == Phase.PREPARED) {
             replace(keys.own());

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Changes the log's targets outside the event loop, because that opens files. */
+/** Applies new logging settings outside the event loop, because that opens log files. */
 public final class LogChanges implements RunningConfiguration.Log {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
@@ -20,7 +20,7 @@ public final class LogChanges implements RunningConfiguration.Log {
         this.targets = targets;
     }
 
-    /** A failure rejects the configuration change only if the disk reports it in time. A later one is logged. */
+    /** Applies the settings. Throws if they fail while the event loop still waits; a later failure is only logged. */
     @Override
     public void apply(LoggingConfiguration settings) throws IOException {
         CompletableFuture<LoggingConfiguration> applied =

@@ -47,7 +47,7 @@ public final class RunningConfiguration {
     private final Log log;
     private final LinkKeyChange linkKey;
     private ClusterConfiguration current;
-    /** The slot that outgoing packets use, or {@link Knet#CLEAR}. */
+    /** The knet crypto slot (1 or 2) for outgoing packets, or {@link Knet#CLEAR} if they are unencrypted. */
     private int cryptoSlot;
     /** The key change in progress, or null if there is none. */
     private @Nullable CryptoChange cryptoChange;
@@ -141,7 +141,7 @@ public final class RunningConfiguration {
             changeRing(change, undo);
             changeHandle(change.running().knet(), change.next().knet(), undo);
             changeLinks(change, undo);
-            changeLog(change); // the last step, so it needs no rollback
+            changeLog(change); // comes last, so it needs no rollback
         } catch (IllegalArgumentException | IOException e) {
             undo.forEach(Runnable::run);
             String text = String.valueOf(e.getMessage());
@@ -204,7 +204,7 @@ public final class RunningConfiguration {
         }
     }
 
-    /** Discards a prepared key, unless it is in use. */
+    /** Discards the new key if it is prepared but not yet activated. */
     void forgetKey() {
         linkKey.forget();
         CryptoChange move = cryptoChange;
@@ -232,7 +232,7 @@ public final class RunningConfiguration {
             knet.useCrypto(move.to());
             cryptoSlot = move.to();
             if (!Objects.equals(move.next(), current.knet().crypto())) {
-                // the ring switched to the key before this node had resolved the host names of the reload
+                // The key is activated although its reload still waits for host name resolution.
                 current = current.withKnet(current.knet().withCrypto(move.next()));
             }
         }
@@ -310,7 +310,7 @@ public final class RunningConfiguration {
             NodeConfiguration peer = after.get(link.nodeId());
             if (peer != null && link.nodeId() != change.next().local().nodeId()) {
                 changeLink(change, link, before.get(link.nodeId()), peer, undo);
-            } // Nothing to do for the local end, which opens and closes with its links, or for a removed node.
+            } // Skips removed nodes, and this node, whose sockets open and close with the links to its peers.
         }
     }
 

@@ -71,7 +71,7 @@ final class DatagramHead {
         datagram.get(datagram.position(), bytes, 0, length);
     }
 
-    /** @param zero the wall-clock time at which the event loop's clock was 0 */
+    /** Converts the bytes to a readable record. {@code zero} is the wall-clock time of the event loop clock's 0. */
     RingDatagram describe(Instant zero) {
         return new RingDatagram(
                 ChronoUnit.MICROS.between(Instant.EPOCH, zero.plusNanos(nanos)), sent, peerNodeId, kind, text());

@@ -8,9 +8,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Logs the ring's members and the nodes that joined and left, in the wording of Corosync's quorum service (logging 8).
- */
+/** Logs the ring's members and the nodes that joined and left, in the wording of Corosync's quorum service. */
 public final class MembershipLog {
     private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
 

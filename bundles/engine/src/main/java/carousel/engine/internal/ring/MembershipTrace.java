@@ -16,9 +16,9 @@ public final class MembershipTrace {
     static final int MAX_KEPT = 2048;
 
     private final EventLoop loop;
-    /** The latest datagrams. Their entries are reused while the membership is stable. */
+    /** The last few datagrams, in case a membership change follows. The objects are reused until then. */
     private final Deque<DatagramHead> recent = new ArrayDeque<>();
-    /** The retained datagrams. Their entries are never modified again, so other threads may read them. */
+    /** The datagrams of past membership changes. The objects never change again, so other threads may read them. */
     private final Deque<DatagramHead> kept = new ArrayDeque<>();
 
     private int stillToKeep;
@@ -39,7 +39,7 @@ public final class MembershipTrace {
         this.loop = loop;
     }
 
-    /** @param targetNodeId the target node, or 0 for all nodes */
+    /** Records a sent datagram. A target of 0 means all nodes. */
     void sent(int targetNodeId, ByteBuffer datagram) {
         record(true, targetNodeId, datagram);
     }

@@ -24,26 +24,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ring sequence in {@code ringid_NODEID} of the state directory, 8 bytes in native order as Corosync keeps it (A-1), so that a
- * node can change between Corosync and Carousel. The file is overwritten in place, which needs no free space.
+ * Stores the ring sequence number in the file {@code ringid_NODEID} of the state directory. The format is Corosync's, 8
+ * bytes in native order (protocol rule A-1), so a node can switch between Corosync and Carousel. The file is
+ * overwritten in place, which needs no free space.
  *
- * <p>Corosync writes without a sync. A sync survives a crash of the machine, but can take as long as the disk is busy.
- * So a separate thread keeps the file some sequences ahead of the ring, and {@link #close} writes the true one. After a
- * crash, the node continues from a higher sequence than it had, which is all that the protocol requires.
+ * <p>Unlike Corosync, this class syncs the file, so that it survives a machine crash. A sync can be slow, so a separate
+ * thread stores a number well above the current one, and {@link #close} stores the exact one. After a crash, the node
+ * continues from the higher number, which the protocol allows.
  *
- * <p>If the ring gets ahead of the file, the loop waits briefly for that thread. If the disk is slower than that, the
- * ring continues with a sequence that is not synced yet, as every ring of Corosync does.
+ * <p>If the ring sequence overtakes the stored number, the event loop waits briefly for that thread. After that, the
+ * ring continues with an unsynced number, as Corosync always does.
  */
 public final class RingIdFile implements RingStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int LENGTH = Long.BYTES;
 
-    /** How far ahead of the ring the file is; a new ring's sequence is four higher than the last one's. */
+    /** The amount added to the ring sequence before it is stored. Each new ring uses up 4. */
     static final long RESERVED_SEQUENCES = 400;
 
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
-    /** Much shorter than a token timeout, and long enough for a sync on a healthy disk. */
+    /** How long the event loop waits for a write: far less than a token timeout, but enough for a healthy disk. */
     private static final long STORE_WAIT_MILLIS = 200;
 
     private final Path file;
@@ -55,10 +56,10 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     /** The sequence that is synced to disk. Written while holding this object's lock. */
     private volatile long durable;
 
-    /** Whether the last write failed, so that a lasting failure is logged once. For the writing thread only. */
+    /** Whether the last write failed, so that a lasting failure is logged once. Used only by the writer thread. */
     private boolean failing;
 
-    /** The last write that the loop has stopped waiting for. For the loop only. */
+    /** The last write that the event loop gave up waiting for. Used only on the event loop. */
     private @Nullable Future<?> overdue;
 
     /** The most recently stored sequence, or null before the first. Written only by the event loop. */
@@ -94,7 +95,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         } catch (NoSuchFileException e) {
             LOG.debug("Creating {}, because this is the node's first start", file);
         } catch (IOException e) {
-            // Corosync also restarts at 0
+            // Corosync also restarts the sequence at 0 if the file is unreadable (protocol rule A-1).
             LOG.warn(
                     "Cannot read the ring id from {}, so the ring sequence restarts at 0: {}",
                     file,
@@ -110,9 +111,9 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     }
 
     /**
-     * Returns immediately as long as the file is ahead of the ring.
+     * Stores the sequence in the background. Waits for the disk only if the stored number is lower than this one.
      *
-     * @throws IOException if the ring is ahead of the file and the disk rejects the write
+     * @throws IOException if the write fails during that wait
      */
     @Override
     public void store(long ringSequence) throws IOException {
@@ -196,7 +197,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         }
     }
 
-    /** Eight bytes at the start of a file lie in one sector, so a crash leaves either the old or the new value. */
+    /** Overwrites the file in place. The 8 bytes lie in one sector, so a crash leaves the old or the new value. */
     private static void writeAndSync(Path target, ByteBuffer bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(target, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             while (bytes.hasRemaining()) {

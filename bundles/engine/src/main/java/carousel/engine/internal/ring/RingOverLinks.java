@@ -25,8 +25,8 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
     /**
-     * Fills 44 packets at an MTU of 1500 with the largest encryption overhead. The kernel sends up to 64 KiB of packets
-     * in one system call, so a longer datagram would need a second call on every node.
+     * The size that fills 44 packets at an MTU of 1500 with the largest encryption overhead. The kernel sends up to 64
+     * KiB of packets in one system call, so a longer datagram would need a second call on every node.
      */
     private static final int PREFERRED_DATAGRAM_BYTES = 58 << 10;
 
@@ -71,7 +71,6 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
         return trace;
     }
 
-    /** See {@link carousel.api.node.Node#setLinkEnabled}. */
     public void setLinkEnabled(int linkNumber, boolean enabled) {
         List<LinkStatus> links = linksToPeers(linkNumber);
         if (links.isEmpty()) {
@@ -121,7 +120,7 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
         if (sourceHostId != nodeId) {
             trace.received(sourceHostId, datagram);
         }
-        totem.received(sourceHostId, datagram); // also while leaving, because the last messages need the token
+        totem.received(sourceHostId, datagram); // A leaving node still needs the token for its last messages.
     }
 
     @Override
@@ -149,7 +148,6 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
         totem.connectivityChanged();
     }
 
-    /** See {@link carousel.api.node.Node#releaseQuarantine}. */
     public void releaseQuarantine(int quarantinedNodeId) {
         if (!totem.releaseQuarantine(quarantinedNodeId)) {
             throw new CorosyncException(

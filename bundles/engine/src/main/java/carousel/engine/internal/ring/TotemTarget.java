@@ -3,8 +3,8 @@ package carousel.engine.internal.ring;
 import java.nio.ByteBuffer;
 
 /**
- * The receiving half of the destination filter that Corosync installs in knet. It reads the target from the Totem
- * header (knet-wire 8.2).
+ * Filters received datagrams by the target node in their Totem header, like the destination filter that Corosync
+ * installs in knet (knet-wire 8.2).
  *
  * <pre>
  * 0 magic 0xC070 (2) | 2 version | 3 type | 4 encapsulated | 5 nodeid (4) | 9 target nodeid (4)

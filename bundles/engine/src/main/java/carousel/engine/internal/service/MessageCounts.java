@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Counts one service's sent and received executive messages by function number. */
+/** Counts the ring messages that one service has sent and received, by message type (function number). */
 final class MessageCounts {
     private final long[] sent;
     private final long[] received;

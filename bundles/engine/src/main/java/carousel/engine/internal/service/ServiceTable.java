@@ -34,7 +34,7 @@ public final class ServiceTable {
     private static final int VOTE_QUORUM = 5;
     private static final int MAX_COROSYNC_ID = 7;
 
-    /** The slots of local services follow those of the services that have messages. */
+    /** The first table index for a {@link LocalService}, which sends no messages. Lower indexes are service ids. */
     static final int FIRST_LOCAL_SLOT = RequestHeader.MAX_SERVICE_ID + 1;
 
     private record Attached(ClusterService service, MessageCounts counts) {}
@@ -48,7 +48,9 @@ public final class ServiceTable {
     private Set<String> reportedConflicts = Set.of();
     private long dropped;
 
-    /** Returns the place of a service in the table: its id, unless it is a local service, which occupies none. */
+    /**
+     * Returns a service's index in the table: its id, offset by {@link #FIRST_LOCAL_SLOT} for a {@link LocalService}.
+     */
     public static int slot(ClusterService service) {
         return service instanceof LocalService ? FIRST_LOCAL_SLOT + service.id() : service.id();
     }
@@ -58,7 +60,7 @@ public final class ServiceTable {
         return Collections.unmodifiableSortedMap(services);
     }
 
-    /** Returns the names of the services by id. A local service whose id another one has is listed by its slot. */
+    /** Returns the service names by id. If two share an id, the {@link LocalService} is listed by its {@link #slot}. */
     public SortedMap<Integer, String> names() {
         TreeMap<Integer, String> names = new TreeMap<>();
         services.forEach(
@@ -66,7 +68,7 @@ public final class ServiceTable {
         return names;
     }
 
-    /** Logs each service that has the id of a configured built-in service, once while the conflict lasts. */
+    /** Warns, once per conflict, about each service that uses the id of a configured built-in service. */
     public void reportIdConflicts(ClusterConfiguration configuration) {
         Set<String> conflicts = new HashSet<>();
         services.headMap(FIRST_LOCAL_SLOT).forEach((id, service) -> {
@@ -134,9 +136,8 @@ public final class ServiceTable {
     }
 
     /**
-     * Detaches all services. Those that Corosync does not have go first, in descending order of id, because they may
-     * depend on the others. Corosync's follow in Corosync's order: votequorum, then ascending ids (services reference
-     * 1.1).
+     * Detaches all services. Services that Corosync lacks go first, by descending id, because they may depend on the
+     * others. The rest follow in Corosync's order: votequorum, then ascending ids (services reference 1.1).
      */
     public void detachAll() {
         LOG.info(Priority.NOTICE, "Unloading all Corosync service engines.");
@@ -199,7 +200,7 @@ public final class ServiceTable {
         });
     }
 
-    /** Counts a message that a local service has sent. */
+    /** Counts a message that a service on this node has sent. */
     public void sent(ByteBuffer header) {
         int id = RequestHeader.id(header);
         Attached sender = attached(RequestHeader.service(id));
@@ -218,7 +219,7 @@ public final class ServiceTable {
         return serviceId >= 0 && serviceId < attached.length ? attached[serviceId] : null;
     }
 
-    /** Counts a malformed message and logs one in every thousand (checklist 62). */
+    /** Counts a malformed message and logs one in every thousand (totem-checklist 62). */
     private void drop(int senderNodeId, ByteBuffer message) {
         if (dropped++ % DROPS_PER_LOG_LINE == 0) {
             LOG.warn(
@@ -229,7 +230,6 @@ public final class ServiceTable {
         }
     }
 
-    /** Returns the number of malformed messages. */
     long dropped() {
         return dropped;
     }

@@ -77,9 +77,7 @@ public final class SyncMessages {
         return new RingId(message.getInt(at + REPRESENTATIVE_OFFSET), message.getLong(at + SEQUENCE_OFFSET));
     }
 
-    /**
-     * Returns all announced service ids, including unknown ones, so that every member counts the same barriers (S-8).
-     */
+    /** Returns all listed service ids, even unknown ones, so that all members expect the same barriers (rule S-8). */
     static SortedSet<Integer> services(ByteBuffer message) {
         SortedSet<Integer> services = new TreeSet<>();
         int entries = message.getInt(message.position() + ENTRIES_OFFSET);

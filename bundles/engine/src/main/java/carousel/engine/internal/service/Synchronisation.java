@@ -31,10 +31,10 @@ public final class Synchronisation {
     private static final Logger LOG = LoggerFactory.getLogger("SYNC");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
-    /** A round has no timeout (S-7), so the nodes that block it are logged at this interval. */
+    /** A synchronisation has no timeout (protocol rule S-7), so the nodes that block it are logged at this interval. */
     private static final long WARNING_INTERVAL_SECONDS = 10;
 
-    /** The phase of a round. */
+    /** The phase of a round, which is one synchronisation of all services. */
     enum Phase {
         /** No round is running. */
         IDLE,
@@ -74,7 +74,7 @@ public final class Synchronisation {
         warningTimer = loop.newTimer(this::warn);
     }
 
-    /** Returns whether the current ring's round is complete, so that clients may send (S-6). */
+    /** Returns whether the services are synchronised for the current ring, so that clients may send (rule S-6). */
     public boolean isComplete() {
         return complete && phase == Phase.IDLE;
     }
@@ -84,17 +84,17 @@ public final class Synchronisation {
         return processing;
     }
 
-    /** Returns whether the service takes part in the current or last round. */
+    /** Returns whether the service takes part in the current or last synchronisation. */
     public boolean includes(ClusterService service) {
         return localServices.get(ServiceTable.slot(service)) == service;
     }
 
-    /** Returns the service ids that a member listed in this round; empty until its list has arrived. */
+    /** Returns the service ids that a member announced for the current ring; empty until its list has arrived. */
     public Set<Integer> servicesOf(int nodeId) {
         return servicesByNode.getOrDefault(nodeId, Set.of());
     }
 
-    /** Starts a round for a new ring and aborts any running round (S-1). */
+    /** Starts synchronising the services for a new ring, aborting any running synchronisation (protocol rule S-1). */
     public void start(
             RingId newRing,
             List<Integer> newMembers,
@@ -118,7 +118,7 @@ public final class Synchronisation {
         }
     }
 
-    /** Aborts a running round. A service that is waiting at its barrier is aborted too (S-1). */
+    /** Aborts a running synchronisation for all services that are not yet activated (protocol rule S-1). */
     public void abort() {
         if (phase != Phase.IDLE) {
             for (ClusterService service : localServices.values()) {
@@ -144,7 +144,7 @@ public final class Synchronisation {
         ServiceTable.guarded(service, ClusterService::synchronised);
     }
 
-    /** Removes a detached service. A running round still sends its barrier. */
+    /** Removes a detached service. A running synchronisation still sends the barrier message for that service. */
     public void forget(ClusterService service) {
         localServices.remove(ServiceTable.slot(service), service);
     }
@@ -193,7 +193,7 @@ public final class Synchronisation {
         completed.run();
     }
 
-    /** Performs one step after the token was forwarded (S-4). */
+    /** Runs the next step of the synchronisation after this node has forwarded the token (protocol rule S-4). */
     public void tokenSent() {
         ByteBuffer waiting = unsent;
         if (waiting != null) {
@@ -232,7 +232,7 @@ public final class Synchronisation {
         totem.wantTokenSteps(!sent || phase == Phase.PROCESS);
     }
 
-    /** Logs the nodes that block the round (S-7). */
+    /** Logs the nodes that the synchronisation is still waiting for (protocol rule S-7). */
     private void warn() {
         LOG.warn(
                 "The synchronisation of ring {} is not complete and still waits for nodes {}: {} {}",
@@ -243,7 +243,7 @@ public final class Synchronisation {
         warningTimer.start(TimeUnit.SECONDS.toNanos(WARNING_INTERVAL_SECONDS));
     }
 
-    /** Returns the nodes that the round is waiting for. */
+    /** Returns the nodes that the synchronisation is waiting for. */
     Set<Integer> missing() {
         Set<Integer> missing = new TreeSet<>(members);
         missing.removeAll(responded);

@@ -8,7 +8,7 @@ import carousel.totem.internal.wire.MessageType;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The ring's network, which can be limited to some recipients during a quarantine. */
+/** Wraps the ring's network so that a quarantine can restrict which nodes are sent to (protocol rules ). */
 public final class ConfinableNetwork implements TotemNetwork {
     private final TotemNetwork network;
 
@@ -18,7 +18,7 @@ public final class ConfinableNetwork implements TotemNetwork {
         this.network = network;
     }
 
-    /** Limits the recipients to a set, which is not copied, or removes the limit if it is null. */
+    /** Sends only to these nodes from now on, or to all nodes if null. The set is not copied. */
     void confineTo(@Nullable NodeSet nodes) {
         recipients = nodes;
     }

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connects failure detection and quarantine to the ring. The ring reports its events here. While anything is wrong, a
- * timer probes the peers, evaluates the measurements and changes the membership. A healthy ring runs no timer.
+ * Connects failure detection and quarantine to the ring. While anything is wrong, a timer probes the peers, evaluates
+ * the measurements and changes the membership. A healthy ring runs no timer.
  */
 public final class Failover {
     private final RingContext context;
@@ -43,15 +43,15 @@ public final class Failover {
     private boolean isMessageStuck;
     private long progressAtNanos;
 
-    /** Set if the quorum service denies quorum to the installed ring, whatever its votes are. */
+    /** Set if the quorum service reports the installed ring as not quorate, even if it has a majority of the votes. */
     private boolean isQuorumDenied;
 
-    /** Set if this node must leave its ring at the next check. */
+    /** Set if this node must form a single-node ring at the next {@link #check}. */
     private boolean mustWithdraw;
 
     private long checkedNanos;
 
-    /** Since when the checks have run on time. */
+    /** The start of the current period in which this node has run without a pause. */
     private long steadySinceNanos;
 
     private RingNote published = RingNote.NONE;
@@ -100,7 +100,7 @@ public final class Failover {
         return peers.timing();
     }
 
-    /** Returns how long an idle ring holds the token. With fast eviction, the token is also the heartbeat. */
+    /** Returns how long an idle ring holds the token. Fast eviction caps this, as the token is its heartbeat. */
     public long holdNanos(long rotationNanos) {
         long configured = TimeUnit.MILLISECONDS.toNanos(context.settings.holdMillis());
         return isFast ? Math.min(configured, timing().holdNanos(rotationNanos)) : configured;
@@ -112,7 +112,7 @@ public final class Failover {
         isTokenLate = false;
     }
 
-    /** Starts probing because the token has not returned in time. */
+    /** Starts probing the peers because the token has not returned in time. */
     public void tokenLate() {
         isTokenLate = true;
         probePaths();
@@ -120,7 +120,8 @@ public final class Failover {
     }
 
     /**
-     * Records at each token visit whether a message is still missing despite retransmissions. A path may drop large packets, or lose so many that no message of many fragments arrives whole.
+     * Records a token visit. Probes the peers if a message is still missing despite retransmissions: a path may drop
+     * large packets, or so many that a fragmented message never arrives whole.
      */
     public void visited(boolean isMessageStuck, long nowNanos) {
         if (!isMessageStuck) {
@@ -139,7 +140,7 @@ public final class Failover {
         }
     }
 
-    /** Evaluates the situation soon, because the ring state or the measurements have changed. */
+    /** Schedules a failure check, because the ring state or the path measurements have changed. */
     public void scheduleCheck() {
         if (isEnabled() && context.running && !timer.isRunning()) {
             checkedNanos = context.loop.nanoTime();
@@ -152,7 +153,7 @@ public final class Failover {
         long nowNanos = context.loop.nanoTime();
         long elapsedNanos = Math.max(0, nowNanos - checkedNanos);
         checkedNanos = nowNanos;
-        // Keeps scheduleCheck() from starting over when this check changes the ring state.
+        // Start the timer first, so that a scheduleCheck() call during this check does not reset steadySinceNanos.
         timer.start(timing().checkNanos());
         peers.refresh(isMessageStuck && nowNanos - progressAtNanos > timing().lateNanos());
         boolean wasPaused = elapsedNanos > timing().checkNanos() + timing().steadyNanos();
@@ -191,7 +192,7 @@ public final class Failover {
         return peers.select(context.members, id -> !peers.isResponsive(id)).isEmpty();
     }
 
-    /** The ring being formed counts too, because other nodes may already have installed it. */
+    /** Returns the members with Corosync's timing, in this ring or a forming one that others may have installed. */
     private NodeSet legacyMembers() {
         NodeSet legacy = peers.select(context.members, peers::isLegacy);
         legacy.addAll(peers.select(context.newMembers, peers::isLegacy));
@@ -219,7 +220,8 @@ public final class Failover {
         if (candidates.size() <= 1) {
             return;
         }
-        // After a pause, the responses may still be waiting in the receive queue.
+        // Judge peers only some time after a pause of this node, because their responses may still be in the receive
+        // queue.
         long steadyNanos = nowNanos - steadySinceNanos;
         boolean isForming = states.is(RingState.COMMIT) || states.is(RingState.RECOVERY);
         if (withdraw
@@ -241,17 +243,17 @@ public final class Failover {
     }
 
     private boolean isIsolated(NodeSet candidates) {
-        // A ring that is already being committed without the lost members is about to end the quorum anyway.
+        // Let a ring without the lost members finish forming: installing it gives up quorum anyway.
         boolean isAboutToInstall = states.is(RingState.RECOVERY)
                 && candidates.allMatch(id -> id == context.nodeId || peers.isResponsive(id));
         return !isAboutToInstall && detector.isIsolated();
     }
 
     /**
-     * Returns whether this node's successor, if it was cut off after it received the token, has had time to notice that
-     * and to wait for the eviction time itself.
+     * Returns whether the token has been missing long enough to evict a member. By then, a next member that was cut off
+     * with the token has had time to notice its isolation and give up quorum.
      *
-     * @param leadNanos how much earlier to return true, which compensates for the time that a note takes to be sent
+     * @param leadNanos how much earlier to return true, to allow for the delay in publishing the result to the peers
      */
     private boolean isTokenOverdue(long leadNanos) {
         return isStalled()
@@ -335,17 +337,17 @@ public final class Failover {
         return FaultLog.seconds(peers.links().unansweredNanos(nodeId));
     }
 
-    /** Returns whether all datagrams of a node must be ignored. */
+    /** Returns whether a node is a quarantined legacy node, whose datagrams must be ignored (protocol rule Q-7). */
     public boolean isExcluded(int nodeId) {
         return legacyQuarantine.isExcluded(nodeId);
     }
 
-    /** Returns whether a node that is not a candidate may become one. */
+    /** Returns whether a node may be added to the candidates for the next ring. */
     public boolean admits(int nodeId) {
         if (quarantine.isActive()) {
             return false;
         }
-        // Two sides without quorum merge as soon as they can.
+        // If neither this ring nor the other node's ring has a majority, they merge without any check.
         if (!isEnabled()
                 || !(published.hasMajority() || peers.note(nodeId).hasMajority())
                 || (!peers.note(nodeId).isQuarantined() && readmission.admits(nodeId))) {
@@ -355,7 +357,10 @@ public final class Failover {
         return false;
     }
 
-    /** Returns whether a join may be processed. A quarantined node ignores other rings unless they need it. */
+    /**
+     * Returns whether a join message may be processed. While this node is quarantined, it ignores joins from other
+     * rings unless they need its vote for quorum (protocol rules Q-4, Q-5).
+     */
     public boolean admitsJoin(int sender, boolean isCandidate, NodeSet proc, NodeSet failed) {
         if (!quarantine.isActive()) {
             return isCandidate || (!isBusyEvicting(proc, failed) && admits(sender));
@@ -375,14 +380,17 @@ public final class Failover {
     }
 
     /**
-     * Returns whether a join comes from another ring that is removing members without knowing of this node (U-6). A
-     * response would list those members as candidates again, and both sides would then wait for them.
+     * Returns whether a join message comes from another ring that is evicting members and does not list this node yet.
+     * A response would make those members candidates again, and both rings would wait for them (protocol rule U-6).
      */
     private boolean isBusyEvicting(NodeSet proc, NodeSet failed) {
         return isEnabled() && !failed.isEmpty() && !proc.contains(context.nodeId) && !peers.isMajority(context.members);
     }
 
-    /** Returns the quarantined nodes that turn these candidates into a majority, or none if that is not needed. */
+    /**
+     * Returns the candidates plus the reachable quarantined nodes if only together they are a majority, and then lifts
+     * the quarantine of legacy nodes. Otherwise returns an empty set (protocol rule Q-4).
+     */
     public NodeSet neededFor(NodeSet candidates) {
         if (!isEnabled() || quarantine.isActive() || peers.isMajority(candidates)) {
             return new NodeSet();
@@ -398,8 +406,8 @@ public final class Failover {
     }
 
     /**
-     * Returns the part of a non-member's failed list that this node adopts (U-6). A minority trusts a proposal that would
-     * give it a majority. Otherwise it would have to wait for the failed nodes itself.
+     * Returns the nodes in a non-member's failed list that this node also marks as failed (protocol rule U-6). A
+     * minority trusts a join that offers it a majority, so that it need not wait for the failed nodes itself.
      */
     public NodeSet failuresToAdopt(NodeSet proc, NodeSet failed) {
         boolean isTrusted = isEnabled()
@@ -410,7 +418,7 @@ public final class Failover {
         return peers.select(failed, id -> isTrusted && (!context.members.contains(id) || isExcluded(id)));
     }
 
-    /** Takes note of the quorum service's decision for the installed ring. */
+    /** Records whether the quorum service considers the installed ring quorate. Quorum ends this node's quarantine. */
     public void setQuorate(boolean quorate) {
         isQuorumDenied = !quorate;
         if (quorate && states.is(RingState.OPERATIONAL)) {
@@ -419,7 +427,7 @@ public final class Failover {
         scheduleCheck();
     }
 
-    /** Releases a node at an administrator's request. Returns false if it is not quarantined. */
+    /** Ends a node's quarantine at an administrator's request. Returns false if the node is not quarantined. */
     public boolean release(int nodeId) {
         scheduleCheck();
         if (nodeId != context.nodeId) {

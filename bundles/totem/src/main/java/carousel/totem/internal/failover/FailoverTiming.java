@@ -4,10 +4,10 @@ import carousel.api.totem.FailoverSettings;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The times of failure detection. They are fractions of the configured token timeout, so that one key scales them all.
- * The examples are for the default of 3 s.
+ * The timeouts of failure detection. They derive from the token timeout, so that one setting scales them all. The
+ * values in parentheses are for the default token timeout of 3 s.
  *
- * @param tokenNanos the configured token timeout, without the coefficient
+ * @param tokenNanos the configured token timeout, without {@code token_coefficient}
  * @param evictionNanos how long a member must be unresponsive before it is evicted
  */
 public record FailoverTiming(long tokenNanos, long evictionNanos) {
@@ -19,7 +19,7 @@ public record FailoverTiming(long tokenNanos, long evictionNanos) {
                 TimeUnit.MILLISECONDS.toNanos(settings.evictionMillis()));
     }
 
-    /** Returns the interval between checks while something is wrong (50 ms). */
+    /** Returns the interval between failure checks while a fault is suspected (50 ms by default). */
     long checkNanos() {
         return Math.max(tokenNanos / 60, 5 * MILLISECOND);
     }
@@ -29,18 +29,24 @@ public record FailoverTiming(long tokenNanos, long evictionNanos) {
         return tokenNanos / 12;
     }
 
-    /** Returns the same limit for an idle ring (714 ms). It is Corosync's token_retransmit for two nodes. */
+    /**
+     * Returns how long an idle ring's token may be missing before the peers are probed (714 ms by default). This equals
+     * Corosync's token_retransmit for two nodes.
+     */
     public long idleNanos() {
         return Math.max(tokenNanos * 10 / 42, 30 * MILLISECOND);
     }
 
-    /** Returns the maximum time that an idle ring holds the token (561 ms). It is Corosync's hold for two nodes, or less if a slow rotation would make the token late. */
+    /**
+     * Returns the maximum time that an idle ring holds the token (561 ms by default). This equals Corosync's hold for
+     * two nodes, but is shorter if a slow rotation would make the token late.
+     */
     long holdNanos(long rotationNanos) {
         return Math.max(
                 14 * MILLISECOND, Math.min(idleNanos() * 8 / 10 - 10 * MILLISECOND, idleNanos() - 2 * rotationNanos));
     }
 
-    /** Returns how long this node must have run without a pause before it accuses another (300 ms). */
+    /** Returns how long this node must run without a pause before it may declare a peer failed (300 ms). */
     long steadyNanos() {
         return tokenNanos / 10;
     }

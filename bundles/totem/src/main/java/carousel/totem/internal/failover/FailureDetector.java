@@ -16,9 +16,9 @@ final class FailureDetector {
     }
 
     /**
-     * Returns the candidates to evict now, which are either all unresponsive candidates or none (U-2). Members adopt
-     * each other's failed lists. If this node accused only some, a member that it cannot hear, and so has not consulted,
-     * could adopt a false accusation.
+     * Returns the candidates to evict now: either all unresponsive ones or none (protocol rule U-2). Members adopt each
+     * other's failed lists, so a partial list could spread a false accusation to an unresponsive member that this node
+     * could not consult.
      */
     NodeSet failed(NodeSet candidates, boolean isTokenOverdue) {
         NodeSet suspects = peers.select(candidates, id -> !peers.isLegacy(id) && !peers.isResponsive(id));
@@ -26,9 +26,10 @@ final class FailureDetector {
             return suspects;
         }
         NodeSet observers = peers.select(context.members, id -> candidates.contains(id) && !suspects.contains(id));
-        // A side that may be quorate takes longer, so that the other side has given up its quorum by then.
+        // A minority may evict immediately. A side that may be quorate waits until the other side has given up quorum.
         boolean isMinority = peers.isMajority(peers.select(context.members, suspects::contains));
-        // With a tie-breaker the other side could be quorate first, and it would not know this side's deadline.
+        // With a tie-breaker, the other side could become quorate before this side gives up quorum, so only a majority
+        // may evict early.
         boolean isUndecided =
                 peers.settings().hasTieBreaker() && context.members.size() > 2 && !peers.isMajorityWithSelf(observers);
         boolean mayEvict = isMinority
@@ -47,22 +48,24 @@ final class FailureDetector {
                 && observers.allMatch(observer -> reportsSilent(observer, suspect, limitNanos));
     }
 
-    /** Returns whether an observer has recently reported that the node did not respond for this long. */
+    /** Returns whether the peer {@code observer} recently reported the node as silent for at least {@code nanos}. */
     boolean reportsSilent(int observer, int nodeId, long nanos) {
         Connectivity links = peers.links();
         return links.reportAgeNanos(observer, nodeId) < peers.timing().responsiveNanos()
                 && links.reportedUnansweredNanos(observer, nodeId) >= nanos;
     }
 
-    /** Returns the longer of both nodes' eviction times, plus a margin for the delay of the first probe. */
+    /**
+     * Returns the longer of this node's and the peer's eviction time, plus a margin for the delay of the first probe.
+     */
     private long evictionNanos(int nodeId) {
         long theirs = TimeUnit.MILLISECONDS.toNanos(peers.note(nodeId).evictionMillis());
         return Math.max(peers.timing().evictionNanos(), theirs) + peers.timing().checkNanos();
     }
 
     /**
-     * Returns whether a majority of the members may have evicted this node (U-3). If other members still respond, they
-     * get some time to form a ring with it first.
+     * Returns whether a majority has been silent for so long that it may have evicted this node (protocol rule U-3). If
+     * some members still respond, allows extra time to form a ring with them.
      */
     boolean isIsolated() {
         boolean isAlone = peers.select(context.members, peers::isResponsive).isEmpty();
@@ -81,7 +84,10 @@ final class FailureDetector {
                 .isEmpty();
     }
 
-    /** Returns the candidates that will not join, because they are quarantined or have left over a bad path. */
+    /**
+     * Returns the candidates that will not join, because they are quarantined or have left the ring and have a bad
+     * path. Returns none unless the rest is a majority (protocol rule Q-5).
+     */
     NodeSet withdrawn(NodeSet candidates) {
         NodeSet withdrawn = peers.select(
                 candidates,
@@ -95,7 +101,9 @@ final class FailureDetector {
         return areDispensable ? withdrawn : new NodeSet();
     }
 
-    /** A node cannot install a ring that includes this node before this node has committed to that ring. */
+    /**
+     * Returns whether the node reports a newer ring than this node has committed to, which cannot include this node.
+     */
     private boolean hasLeft(int nodeId) {
         return Long.compareUnsigned(peers.note(nodeId).ringSequence(), context.ringId.sequence()) > 0;
     }

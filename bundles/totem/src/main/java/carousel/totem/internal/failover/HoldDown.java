@@ -13,7 +13,9 @@ final class HoldDown {
     private final Peers peers;
     private @Nullable Reason reason;
 
-    /** The number of failures that each followed the previous failure or release within the memory time. */
+    /**
+     * The number of failures in a row, each within {@link FailoverTiming#memoryNanos} of the last failure or release.
+     */
     private int failures;
 
     private long lastEventNanos;
@@ -53,7 +55,7 @@ final class HoldDown {
         restart();
     }
 
-    /** Restarts the hold-down time, because the links are not healthy. */
+    /** Restarts the period for which the links must stay healthy before the quarantine ends. */
     void restart() {
         healthySinceNanos = context.loop.nanoTime();
     }
@@ -64,7 +66,7 @@ final class HoldDown {
         wasReleasedByAdministrator = byAdministrator;
     }
 
-    /** Returns whether an administrator has recently released the node, which overrides its slow paths. */
+    /** Returns whether an administrator recently released the node. Slow paths then do not quarantine it again. */
     boolean isOverridden() {
         return wasReleasedByAdministrator && isRecent();
     }
@@ -74,7 +76,7 @@ final class HoldDown {
         return TimeUnit.MILLISECONDS.toNanos(peers.settings().quarantineMillis()) << doublings;
     }
 
-    /** Returns the remaining time rounded up, or 0 if the node is not quarantined or may be released. */
+    /** Returns the seconds until the quarantine may end, rounded up, or 0 if the node is not quarantined. */
     int remainingSeconds() {
         long nanos = isActive() ? durationNanos() - (context.loop.nanoTime() - healthySinceNanos) : 0;
         return (int) Math.max(0, Math.ceil(nanos / 1e9));

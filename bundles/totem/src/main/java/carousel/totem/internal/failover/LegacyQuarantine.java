@@ -11,11 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Quarantines daemons and older nodes, which cannot hold themselves back (Q-7). The other members ignore their datagrams.
- * To such a node this is an ordinary network failure, so it is evicted and loses quorum on Corosync's schedule.
+ * Quarantines legacy nodes (Corosync daemons and nodes with Corosync's timing), which cannot quarantine themselves
+ * (protocol rule Q-7). The other members ignore their datagrams. A legacy node sees an ordinary network failure, and
+ * loses quorum after Corosync's usual timeouts.
  */
 final class LegacyQuarantine {
-    /** The loss below which this node trusts its own paths enough to blame another node. */
+    /** This node blames a legacy node only if its own paths to a majority lose less than this share of the probes. */
     private static final int MAX_OWN_LOSS_PERCENT = 15;
 
     private final class Suspect {
@@ -28,11 +29,11 @@ final class LegacyQuarantine {
     private final Peers peers;
     private final Map<Integer, Suspect> suspects = new TreeMap<>();
 
-    /** The nodes that any member accuses, as far as they can be excluded. */
+    /** The legacy nodes that are being ignored, by id. Empty if the members' accusations cannot be enforced. */
     private Map<Integer, Accusation> excluded = Map.of();
 
     /**
-     * One member's verdict on a legacy node.
+     * One member's request to quarantine a legacy node.
      *
      * @param remainingSeconds how much longer the path to the node must stay healthy
      */
@@ -47,7 +48,7 @@ final class LegacyQuarantine {
         this.peers = peers;
     }
 
-    /** Counts an eviction, and accuses the node if it is not the first. */
+    /** Counts an eviction of a legacy node, and requests its quarantine if it was also evicted recently. */
     void evicted(int nodeId) {
         Suspect suspect = suspect(nodeId);
         if (!suspect.holdDown.isActive() && !isExcluded(nodeId) && suspect.holdDown.countFailure() > 1) {
@@ -66,7 +67,7 @@ final class LegacyQuarantine {
     }
 
     /**
-     * Judges the legacy nodes and combines the members' verdicts.
+     * Checks the paths to the legacy nodes, and combines all members' accusations into the set of excluded nodes.
      *
      * @param elapsedNanos the time since the previous call, or 0 if this node was paused
      * @param hasMajority whether this node's ring is quorate
@@ -85,7 +86,8 @@ final class LegacyQuarantine {
         } else {
             clear();
         }
-        // A node outside the majority follows its verdicts, so that it does not bring an excluded node along.
+        // A node outside the majority also adopts the majority's accusations, so that it does not bring an excluded
+        // node back.
         NodeSet accusers =
                 peers.select(id -> peers.isReachable(id) && peers.note(id).hasMajority());
         Map<Integer, Accusation> accused = new TreeMap<>();
@@ -93,7 +95,7 @@ final class LegacyQuarantine {
                 .forEach(id -> peers.note(id).accusations().forEach(other -> accused.put(other.nodeId(), other)));
         accusations().forEach(own -> accused.put(own.nodeId(), own));
         accused.keySet().retainAll(legacy);
-        // Any other legacy node would keep inviting the excluded ones back.
+        // Exclusion works only if all reachable legacy nodes are accused: any other would keep inviting them back.
         boolean isEnforceable = peers.isMajorityWithSelf(hasMajority ? witnesses : accusers)
                 && legacy.stream()
                         .filter(id -> context.members.contains(id) || peers.isReachable(id))
@@ -102,8 +104,8 @@ final class LegacyQuarantine {
     }
 
     /**
-     * Returns the nodes that may receive the ring's datagrams, or null for all. An excluded member gets none. If it
-     * received some joins and missed others, it could stay quorate for another consensus timeout.
+     * Returns the nodes that may receive the ring's datagrams, or null for all. An excluded member gets none, because
+     * receiving only some join messages could keep it quorate for another consensus timeout.
      */
     @Nullable
     NodeSet recipients() {
@@ -115,7 +117,10 @@ final class LegacyQuarantine {
         return recipients;
     }
 
-    /** A node that is silent for all members is not bad: it may be paused, and otherwise the timeouts evict it. */
+    /**
+     * Returns whether the path to a node is slow, or silent although another member reaches it. A node that is silent
+     * for all members may just be paused, and is left to the token timeout.
+     */
     private boolean isBad(int nodeId) {
         return peers.isSlow(nodeId) || (!peers.isResponsive(nodeId) && isReachedByAMember(nodeId));
     }
@@ -143,7 +148,7 @@ final class LegacyQuarantine {
         if (!peers.isHealthy(nodeId)) {
             suspect.holdDown.restart();
         }
-        // A node that stays unreachable for everyone is down, and probing it would never end.
+        // A node that no member has reached for a long time is down. End its quarantine, or it would be probed forever.
         boolean isDown =
                 nowNanos - suspect.reachableAtNanos > peers.timing().memoryNanos() && !isReachedByAMember(nodeId);
         if (suspect.holdDown.remainingSeconds() == 0 || isDown) {
@@ -157,7 +162,7 @@ final class LegacyQuarantine {
                         > peers.timing().lateNanos());
     }
 
-    /** Returns this node's own verdicts. */
+    /** Returns the legacy nodes that this node wants quarantined. */
     List<Accusation> accusations() {
         List<Accusation> accusations = new ArrayList<>();
         suspects.forEach((nodeId, suspect) -> {
@@ -169,7 +174,7 @@ final class LegacyQuarantine {
         return accusations;
     }
 
-    /** Returns whether a verdict is pending or in force, so that the paths must be probed. */
+    /** Returns whether a legacy node is under suspicion or quarantined, so that the paths must be probed. */
     boolean isBusy() {
         return !excluded.isEmpty()
                 || suspects.values().stream().anyMatch(suspect -> suspect.badNanos > 0 || suspect.holdDown.isActive());
@@ -183,7 +188,7 @@ final class LegacyQuarantine {
         return List.copyOf(excluded.values());
     }
 
-    /** Withdraws this node's verdict at an administrator's request. */
+    /** Withdraws this node's accusation of a legacy node at an administrator's request. */
     void release(int nodeId) {
         Suspect suspect = suspects.get(nodeId);
         if (suspect != null) {
@@ -192,7 +197,7 @@ final class LegacyQuarantine {
         }
     }
 
-    /** Withdraws all verdicts. */
+    /** Ends the quarantine of all legacy nodes, as far as this node enforces it. */
     void clear() {
         excluded = Map.of();
         for (Suspect suspect : suspects.values()) {

@@ -11,14 +11,17 @@ import carousel.totem.internal.RingContext;
 final class PathQuality {
     private static final int RECOVERY_DIVISOR = 10;
 
-    /** Time counts this much more while no member can deliver anything. */
+    /** Time with bad paths is multiplied by this factor while a missing message blocks all deliveries. */
     private static final int STUCK_WEIGHT = 3;
 
     private final RingContext context;
     private final Peers peers;
     private long badNanos;
 
-    /** The part of that time since a majority last reported trouble of its own. */
+    /**
+     * Like {@code badNanos}, the accumulated time with bad paths, but reset unless a majority reports no trouble
+     * itself.
+     */
     private long blamedNanos;
 
     private long blamedSinceNanos;
@@ -30,7 +33,7 @@ final class PathQuality {
         this.peers = peers;
     }
 
-    /** Accounts for the time since the previous check, during which this node was running. */
+    /** Adds or subtracts the time since the previous check, depending on whether the paths are bad now. */
     void update(long elapsedNanos) {
         boolean wasPaused = peers.links().sinceOwnPauseNanos() < peers.timing().responsiveNanos();
         isBadNow = !wasPaused && peers.isMajority(peers.select(id -> peers.isSlow(id) || isInterrupted(id)));
@@ -51,12 +54,15 @@ final class PathQuality {
         return Math.max(0, Math.min(nanos, limitNanos() + peers.timing().responsiveNanos()));
     }
 
-    /** A daemon reports nothing. It counts as fine unless other Carousel nodes have the same trouble as this one. */
+    /**
+     * Returns whether a peer seems to have no path trouble of its own. A Corosync daemon cannot report any, so it
+     * counts as fine unless a Carousel peer reports trouble.
+     */
     private boolean mayBeFine(int nodeId) {
         return peers.isLegacy(nodeId) ? !areOthersDegraded : !peers.note(nodeId).isDegraded();
     }
 
-    /** A silent daemon does not count, because it cannot report that it was merely paused. */
+    /** Returns whether the path to a member is silent or very lossy. A Corosync daemon may just be paused. */
     private boolean isInterrupted(int nodeId) {
         return context.members.contains(nodeId)
                 && !peers.isLegacy(nodeId)
@@ -64,7 +70,7 @@ final class PathQuality {
                         || peers.links().lossPercent(nodeId) >= Peers.MAX_LOSS_PERCENT);
     }
 
-    /** Longer than any single outage that does not end in an eviction. */
+    /** Returns the time with bad paths that triggers a quarantine. A single outage causes an eviction before that. */
     private long limitNanos() {
         return Math.max(
                 peers.timing().evictionNanos() * 3 / 2, 3 * peers.timing().slowNanos());
@@ -76,7 +82,9 @@ final class PathQuality {
         isBadNow = false;
     }
 
-    /** Returns whether a verdict is near, for which {@link #isAtFault} needs current notes. */
+    /**
+     * Returns whether a quarantine is near, so that {@link #isAtFault} needs fresh {@link RingNote}s from the peers.
+     */
     boolean wantsNotes() {
         return blamedNanos > limitNanos() / 2;
     }
@@ -85,13 +93,15 @@ final class PathQuality {
         return isBadNow;
     }
 
-    /** Returns whether this node's own trouble may explain why its peers see bad paths. */
+    /**
+     * Returns whether this node recently paused or had bad paths, which may explain the bad paths that its peers see.
+     */
     boolean isDegraded() {
         return badNanos > 0
                 || peers.links().sinceOwnPauseNanos() < 3 * peers.timing().tokenNanos();
     }
 
-    /** Returns whether the limit is exceeded and a majority has no such problem, so that the fault is at this node. */
+    /** Returns whether this node's paths have been bad for too long while a majority reports no trouble. */
     boolean isAtFault() {
         if (blamedNanos < limitNanos()) {
             return false;
@@ -100,7 +110,7 @@ final class PathQuality {
                 peers.select(id -> mayBeFine(id) && (peers.isLegacy(id) ? peers.isSlow(id) : confirmsMajority(id))));
     }
 
-    /** Ignores notes that may have been written before a fault that affects all nodes. */
+    /** Returns whether a peer reports a majority ring. Ignores reports that may predate a cluster-wide fault. */
     private boolean confirmsMajority(int nodeId) {
         long maxAgeNanos = context.loop.nanoTime()
                 - blamedSinceNanos

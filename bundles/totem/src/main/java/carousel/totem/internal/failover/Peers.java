@@ -10,10 +10,13 @@ import java.util.function.IntPredicate;
 
 /** Interprets the link layer's measurements of the other nodes, and counts their votes. */
 final class Peers {
-    /** The share of lost round trips that fast retransmission can no longer hide; about 45 % in each direction. */
+    /** The round-trip loss (about 45 % in each direction) that fast retransmission can no longer hide. */
     static final int MAX_LOSS_PERCENT = 70;
 
-    /** The limit for a healthy path. More loss delays the ring if it has a legacy node, which retransmits its token late, or if a message of many fragments never arrives whole. */
+    /**
+     * The share of lost round trips from which a path is unhealthy. Such loss delays the ring if a legacy node
+     * retransmits the token late, or if a fragmented message never arrives whole.
+     */
     private static final int MAX_HEALTHY_LOSS_PERCENT = 28;
 
     private final RingContext context;
@@ -35,7 +38,7 @@ final class Peers {
         next.votes().keySet().forEach(configured::add);
     }
 
-    /** Updates what depends on all peers. Call it before each evaluation. */
+    /** Updates the ring-wide conditions that {@link #isSlow} depends on. Call it before each failure check. */
     void refresh(boolean messageStuck) {
         isMessageStuck = messageStuck;
         hasLegacyPeer = !select(id -> isLegacy(id) && isReachable(id)).isEmpty();
@@ -49,7 +52,7 @@ final class Peers {
         return timing;
     }
 
-    /** Without measurements, a quarantined node could not find out that its links are healthy again. */
+    /** Returns whether quarantine is configured and paths are measured. Without measurements it could never end. */
     boolean isQuarantineEnabled() {
         return settings.quarantineMillis() > 0 && !links().equals(Connectivity.NONE);
     }
@@ -78,17 +81,21 @@ final class Peers {
         return links().isCapable(nodeId) ? RingNote.decode(links().note(nodeId)) : RingNote.NONE;
     }
 
-    /** Returns whether the node uses Corosync's timing: a daemon, an older Carousel node, or one configured so. */
+    /**
+     * Returns whether the node uses Corosync's timing: a Corosync daemon, or an older or so configured Carousel node.
+     */
     boolean isLegacy(int nodeId) {
         return !links().isCapable(nodeId);
     }
 
-    /** Returns whether the node has no probe outstanding for long. */
+    /** Returns whether no probe to the node has been unanswered for {@link FailoverTiming#responsiveNanos}. */
     boolean isResponsive(int nodeId) {
         return links().unansweredNanos(nodeId) < timing.responsiveNanos();
     }
 
-    /** Returns whether the node has not responded for longer than it takes to detect that a process has exited. */
+    /**
+     * Returns whether the node has been silent for so long that a mere process exit would have been detected by now.
+     */
     boolean isSilent(int nodeId) {
         return links().unansweredNanos(nodeId) >= 2 * timing.responsiveNanos();
     }

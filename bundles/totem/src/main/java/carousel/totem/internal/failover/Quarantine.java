@@ -6,8 +6,8 @@ import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 
 /**
- * This node's own quarantine (Q rules). The unstable node enforces it, so the other nodes need no agreement about it,
- * and it also protects a ring of Corosync daemons.
+ * Manages this node's own quarantine (protocol rules Q-1 to Q-6). An unstable node keeps itself out of the ring, so the
+ * other nodes need not agree on it, and a ring of Corosync daemons is protected too.
  */
 final class Quarantine {
     private final RingContext context;
@@ -15,7 +15,7 @@ final class Quarantine {
     private final FaultLog faults;
     private final HoldDown holdDown;
 
-    /** When the other nodes were last known not to need this node. */
+    /** The last time at which the other nodes did not need this node's vote for quorum. */
     private long dispensableAtNanos;
 
     Quarantine(RingContext context, Peers peers, FaultLog faults) {
@@ -33,7 +33,7 @@ final class Quarantine {
         return holdDown.isActive();
     }
 
-    /** Counts a separation from the majority, and enters quarantine if it is not the first. */
+    /** Counts a separation from the majority, and enters quarantine if there was another recently (rule Q-1). */
     void separated() {
         int failures = holdDown.countFailure();
         if (failures > 1 && !peers.isMajority(context.members) && peers.isQuarantineEnabled()) {
@@ -73,7 +73,8 @@ final class Quarantine {
         if (!mayBeNeededBy(outside)) {
             dispensableAtNanos = nowNanos;
         }
-        // Links come up one after the other, and those to daemons take longest.
+        // Wait before concluding that this node is needed: links recover one by one, and those to Corosync daemons
+        // last.
         long graceNanos = outside.allMatch(peers::isLegacy)
                 ? peers.timing().tokenNanos()
                 : peers.timing().graceNanos();
@@ -94,7 +95,8 @@ final class Quarantine {
         if (!available.allMatch(peers::isLegacy)) {
             return true; // a Carousel node reports that it has no quorum
         }
-        // Daemons publish nothing, so their votes have to be counted. Their joins reveal more (isNeededFor).
+        // Corosync daemons do not report their quorum, so count their votes. isNeededFor also checks their join
+        // messages.
         NodeSet all = peers.select(id -> outside.contains(id) || context.members.contains(id));
         return !peers.isMajority(available) && peers.isMajorityWithSelf(all);
     }

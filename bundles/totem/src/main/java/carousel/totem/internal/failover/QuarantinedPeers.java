@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Lists and logs the quarantine of other nodes, and exchanges an administrator's releases with the peers. */
+/** Tracks and logs which other nodes are quarantined, and relays release requests (protocol rule Q-6). */
 final class QuarantinedPeers {
     private final Peers peers;
     private final FaultLog faults;
@@ -22,7 +22,9 @@ final class QuarantinedPeers {
         this.faults = faults;
     }
 
-    /** Combines the peers' own notes with the excluded legacy nodes, and logs the changes. */
+    /**
+     * Rebuilds the list from the peers that report their own quarantine and the excluded legacy nodes. Logs changes.
+     */
     void update(List<Accusation> excluded) {
         Map<Integer, QuarantinedNode> current = new TreeMap<>();
         for (int nodeId : peers.select(
@@ -68,7 +70,7 @@ final class QuarantinedPeers {
         return List.copyOf(quarantined.values());
     }
 
-    /** Requests a node's release until it has left quarantine. Returns false if it is not quarantined. */
+    /** Keeps requesting a node's release until it has left quarantine. Returns false if it is not quarantined. */
     boolean release(int nodeId) {
         if (!quarantined.containsKey(nodeId)) {
             return false;
@@ -77,7 +79,7 @@ final class QuarantinedPeers {
         return true;
     }
 
-    /** Returns the pending releases that fit into a note. The others follow when these have completed. */
+    /** Returns as many pending release requests as fit into a {@link RingNote}. The rest are sent later. */
     List<Integer> releases() {
         return releases.toList().subList(0, Math.min(releases.size(), RingNote.MAX_RELEASES));
     }

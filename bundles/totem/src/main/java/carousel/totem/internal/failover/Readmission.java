@@ -31,7 +31,7 @@ final class Readmission {
         slowSinceNanos.keySet().retainAll(separatedFrom);
     }
 
-    /** Returns whether a node may become a candidate. A slow node first gets time to quarantine itself. */
+    /** Returns whether a node may rejoin. An evicted node with a slow path first gets time to quarantine itself. */
     boolean admits(int nodeId) {
         if (!separatedFrom.contains(nodeId) || peers.isLegacy(nodeId) || peers.isHealthy(nodeId)) {
             return true;

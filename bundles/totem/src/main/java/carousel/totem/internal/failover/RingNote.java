@@ -38,7 +38,7 @@ record RingNote(
         List<Integer> releases,
         List<Accusation> accusations) {
 
-    /** Stands for a node that has published nothing. */
+    /** The placeholder for a node that has published no note. */
     static final RingNote NONE =
             new RingNote(false, false, false, false, false, false, 0, 0, null, 0, List.of(), List.of());
 

@@ -39,7 +39,7 @@ public final class Commitment {
         return token;
     }
 
-    /** Handles a commit token according to the ring state and the token's round (K-4, K-6, K-8). */
+    /** Handles a commit token according to the ring state and its rotation (protocol rules K-4, K-6, K-8). */
     public void received(ByteBuffer token, int at) {
         switch (states.current()) {
             case OPERATIONAL -> {}
@@ -55,7 +55,7 @@ public final class Commitment {
                 }
             }
             case RECOVERY -> {
-                // K-8: every member has entered RECOVERY
+                // After the commit token's second rotation, every member has entered RECOVERY (protocol rule K-8).
                 if (isOfThisRing(token, at) && isFilled(token, at) && hasMadeTwoRounds(token, at)) {
                     states.originateToken();
                 }
@@ -64,8 +64,8 @@ public final class Commitment {
     }
 
     /**
-     * Returns whether the token lists exactly our candidates, is newer than our ring, and has this node's entry next to
-     * fill (K-4).
+     * Returns whether the commit token lists exactly this node's candidates, is for a newer ring, and expects this
+     * node's entry next (protocol rule K-4).
      */
     private boolean isForThisRound(ByteBuffer token, int at) {
         int entries = CommitToken.addrEntries(token, at);
@@ -97,8 +97,8 @@ public final class Commitment {
     }
 
     /**
-     * Returns whether the token has completed its second round. The hop counter (K-3) distinguishes it from a late copy
-     * from the end of the first round.
+     * Returns whether the commit token has completed its second rotation. The hop counter tells it apart from a late
+     * duplicate of the first rotation (protocol rule K-3).
      */
     private static boolean hasMadeTwoRounds(ByteBuffer token, int at) {
         return CommitToken.tokenSeq(token, at) == 2 * CommitToken.addrEntries(token, at);
@@ -137,7 +137,7 @@ public final class Commitment {
         }
     }
 
-    /** Sends the token to the next member, which receives all tokens that this node sends on this ring. */
+    /** Sends the commit token to the next member, which becomes the target of all tokens on this ring. */
     public void send(ByteBuffer token) {
         int length = CommitToken.length(CommitToken.addrEntries(token, 0));
         context.lastToken.finish(length, context.nodeId, context.newMembers.next(context.nodeId));
@@ -145,7 +145,7 @@ public final class Commitment {
         context.statistics.count(RingCounter.MEMB_COMMIT_TOKEN_TX);
     }
 
-    /** Clears the received flag of each member of our old ring whose aru is lower than another's (K-2.3). */
+    /** Flags each member of our old ring that has fewer of its messages than another (protocol rule K-2.3). */
     private void markMembersWithGaps(ByteBuffer token, int lastIndex) {
         int highest = context.ringWindow.aru();
         for (int i = 0; i <= lastIndex; i++) {
@@ -164,7 +164,7 @@ public final class Commitment {
         }
     }
 
-    /** Forwards the token in its second round (K-7). */
+    /** Forwards the commit token in its second rotation (protocol rule K-7). */
     public void forward(ByteBuffer received, int at) {
         int length = CommitToken.length(CommitToken.addrEntries(received, at));
         ByteBuffer token = context.lastToken.begin(received, at, length);

@@ -21,8 +21,8 @@ import java.util.Random;
  */
 public final class Gathering {
     /**
-     * Every candidate sends joins to every other, so joins are sent less often from twice this number of candidates
-     * (G-9).
+     * The join interval is multiplied by the number of candidates divided by this value, because every candidate sends
+     * join messages to every other (protocol rule G-9).
      */
     private static final int CANDIDATES_PER_JOIN_INTERVAL = 6;
 
@@ -46,7 +46,8 @@ public final class Gathering {
     private ByteBuffer joinBuffer =
             ByteBuffer.allocateDirect(Join.length(16, 16)).order(ByteOrder.LITTLE_ENDIAN);
     /**
-     * The FAILED mark (T-12). When set, this node forms a ring of its own as soon as the others agree to exclude it.
+     * Set if this node gets the token but no messages (protocol rule T-12). It then forms a ring of its own as soon as
+     * the others agree to exclude it.
      */
     private boolean failedToReceive;
 
@@ -128,7 +129,10 @@ public final class Gathering {
         failedToReceive = false;
     }
 
-    /** Returns the nodes that the ring depends on in its current state. The set must not be modified. */
+    /**
+     * Returns the candidates in GATHER, and otherwise the members of the current or forming ring. Do not modify the
+     * set.
+     */
     public NodeSet expectedMembers() {
         return states.is(RingState.GATHER) ? candidates() : context.newMembers;
     }
@@ -160,13 +164,15 @@ public final class Gathering {
         return true;
     }
 
-    /** Returns the proposed members of the next ring: proc minus failed. The set is valid until the next call. */
+    /**
+     * Returns the proposed members of the next ring, without the failed nodes. The set is valid until the next call.
+     */
     public NodeSet candidates() {
         candidates.setToDifference(proc, failed);
         return candidates;
     }
 
-    /** Handles a join: ignores it if it is stale, and otherwise compares its sets with ours (J-0 to J-4). */
+    /** Compares a join message's node lists with ours, unless it is stale (protocol rules J-0 to J-4). */
     public void joinReceived(ByteBuffer join, int at) {
         int sender = Join.systemFrom(join, at);
         long ringSequence = Join.ringSequence(join, at);
@@ -207,7 +213,7 @@ public final class Gathering {
         };
     }
 
-    /** Returns whether a member's join with a failed list was delayed since before the installed ring (U-7). */
+    /** Returns whether a member's join lists failed nodes but predates the installed ring (protocol rule U-7). */
     private boolean isOutdatedAccusation(int sender, long ringSequence) {
         return states.failover().isEnabled()
                 && !theirFailed.isEmpty()
@@ -216,8 +222,8 @@ public final class Gathering {
     }
 
     /**
-     * Returns whether the sender has learned of another candidate since it agreed. It will then reject the commit
-     * token, so there is no point in waiting for the token timeout (J-6).
+     * Returns whether the sender of the join has learned of another candidate since it agreed to the ring. It will then
+     * reject the commit token, so waiting for the token timeout is pointless (protocol rule J-6).
      */
     private boolean namesFurtherCandidate() {
         for (int i = 0; i < theirProc.size(); i++) {
@@ -228,7 +234,7 @@ public final class Gathering {
         return false;
     }
 
-    /** Adds the sender to the consensus if its sets equal ours, or merges its sets if they contain new nodes (J-3). */
+    /** Counts the sender as agreeing if its node lists equal ours, or merges its new entries (protocol rule J-3). */
     private void process(int sender, boolean isLeave, GatherReason reason) {
         if (theirProc.sameAs(proc) && theirFailed.sameAs(failed)) {
             if (!isLeave) {
@@ -263,9 +269,9 @@ public final class Gathering {
     }
 
     /**
-     * Merges the sender's sets into ours (J-3d). This may add nothing, because the failed list of a non-member is not
-     * merged. In that case a running gather round continues without a new join. Otherwise non-members that disagree
-     * would answer each join with another, the traffic would grow, and their consensus timers would never expire.
+     * Merges a join's candidates and failed nodes into ours (protocol rule J-3d). A non-member's failed list is usually
+     * ignored, so this may add nothing, and a running gather round then continues without a new join. Otherwise nodes
+     * that disagree would answer each other's joins forever, and their consensus timers would never expire.
      */
     private void merge(int sender) {
         int known = proc.size() + failed.size();
@@ -336,7 +342,7 @@ public final class Gathering {
         }
     }
 
-    /** Sends the join again (G-2). */
+    /** Retransmits this node's join message (protocol rule G-2). */
     private void joinTimerExpired() {
         sendJoin();
         context.start(joinTimer, joinMillis());

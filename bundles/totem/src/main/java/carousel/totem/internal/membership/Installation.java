@@ -63,7 +63,7 @@ public final class Installation {
         delivery.deliverAfterGaps(context.ringWindow, transitional);
     }
 
-    /** Makes the recovered ring the current one (I-6, I-7). */
+    /** Switches the message window, members and ring id from the old ring to the new one (protocol rules I-6, I-7). */
     public void changeWindows() {
         MessageWindow old = context.ringWindow;
         context.ringWindow = context.recoveryWindow;

@@ -14,17 +14,21 @@ import java.nio.ByteBuffer;
  * of totem-protocol 9).
  */
 public final class Recovery {
-    /** After this many visits with retrans_flg clear, the token's seq is that of the last recovery message. */
+    /**
+     * After this many token visits with nothing left to resend, the token's seq is that of the last recovery message.
+     */
     private static final int QUIET_VISITS_TO_KNOW_END = 2;
-    /** From this many visits with retrans_flg clear, visits count towards installation. */
+    /**
+     * The number of token visits with nothing left to resend before visits count towards {@link #ROTATIONS_TO_INSTALL}.
+     */
     private static final int QUIET_VISITS_TO_COUNT = 3;
-    /** Consecutive visits at which all members must have all recovery messages. */
+    /** The ring is installed after this many token visits in a row at which all members have all recovery messages. */
     private static final int ROTATIONS_TO_INSTALL = 2;
 
     private final RingContext context;
     /**
-     * The members of the old ring that move to the new one (Corosync's trans, R-2). Their old messages may be delivered
-     * after a gap (I-5).
+     * The members of the old ring that move to the new one (protocol rule R-2). Only their old messages are still
+     * delivered after a missing message (I-5).
      */
     private final NodeSet transitional = new NodeSet();
 

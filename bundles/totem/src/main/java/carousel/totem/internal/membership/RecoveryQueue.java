@@ -10,8 +10,8 @@ import carousel.totem.internal.wire.Mcast;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The old ring's messages that this node resends during recovery, in sequence order (R-4; Corosync's retrans queue).
- * The messages stay in their window and are encapsulated one at a time, as flow control allows.
+ * The old ring's messages that this node resends during recovery, in sequence order (protocol rule R-4). They stay in
+ * the old ring's {@link MessageWindow} and are encapsulated one at a time, as flow control allows.
  */
 public final class RecoveryQueue {
     private final FramePool pool;

@@ -15,7 +15,7 @@ public final class Delivery {
         unpacker = new MessageUnpacker(context);
     }
 
-    /** Delivers everything up to the first gap. */
+    /** Delivers the received messages in order, up to the first missing one. */
     public void deliverContiguous(MessageWindow window) {
         while (context.running && context.highDelivered != window.aru()) {
             int seq = context.highDelivered + 1;

@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
  * and to deliver it. A frame has one owner at a time.
  */
 public final class Frame {
-    /** Use absolute access only: position and limit never change. */
+    /** The frame's memory. Use only absolute gets and puts, so that position and limit never change. */
     public final ByteBuffer bytes;
 
     public final FrameSize size;
@@ -16,7 +16,7 @@ public final class Frame {
     private final ByteBuffer view;
     /** Where the datagram begins in {@link #bytes}. */
     public int start;
-    /** Length of the datagram in bytes. */
+
     public int length;
     /** The node outside the ring on whose behalf the message is sent, or 0 for this node's own messages. */
     public int foreignSender;

@@ -4,9 +4,8 @@ import carousel.totem.internal.wire.Mcast;
 import carousel.totem.internal.wire.PackedMessages;
 
 /**
- * The size classes of pooled frames. A frame that is being packed reserves space for all headers before its data,
- * because the length of the packing header depends on the number of parts, which is only known when the frame is
- * complete.
+ * The size classes of pooled frames. A frame that is being packed reserves header space for the maximum number of parts
+ * (messages or fragments), because the actual number is only known when the frame is complete.
  */
 public enum FrameSize {
     TINY(512, 16),
@@ -29,7 +28,7 @@ public enum FrameSize {
         return capacity;
     }
 
-    /** Returns the maximum number of parts in a frame of this size. */
+    /** Returns the maximum number of messages or fragments in a frame of this size. */
     int maxParts() {
         return maxParts;
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class MessagePacker {
     /** Size of Corosync's send queue. Dividing it by the packet size gives the number of slots (totem-wire 14). */
     private static final int QUEUE_BYTES = 4 * 1024 * 1024;
-    /** Slots that Corosync leaves free. */
+    /** The number of send queue slots that Corosync never fills. */
     private static final int RESERVED_SLOTS = 2;
     /** Bytes that Corosync subtracts from each packet when it checks whether a message fits (totem-wire 14). */
     private static final int PACKET_OVERHEAD = 24;
@@ -48,7 +48,6 @@ public final class MessagePacker {
         usableSlots = QUEUE_BYTES / netMtuBytes - RESERVED_SLOTS;
     }
 
-    /** Returns the number of queued frames. */
     public int size() {
         return queue.size();
     }
@@ -87,7 +86,7 @@ public final class MessagePacker {
         foreignSender = nodeId;
     }
 
-    /** Adds a message, which must fit. The three parts are copied and are not modified. */
+    /** Queues the concatenation of the three arguments as one message. Check {@link #hasCapacityFor} first. */
     public void add(byte[] group, ByteBuffer header, ByteBuffer payload) {
         int total = group.length + header.remaining() + payload.remaining();
         int done = 0;
@@ -126,9 +125,9 @@ public final class MessagePacker {
     /**
      * Moves the last fragment of a partly sent message into a frame of its own.
      *
-     * <p>Members that have joined in the meantime lack the start of that message. They drop the whole frame that ends
-     * it, and the following frames up to the first that ends on a message boundary (totem-wire 10). If those frames
-     * contained a process's leave message, the nodes would disagree about group membership.
+     * <p>Members that joined after the first fragment drop the frame with the last one, and all frames up to the next
+     * that ends on a message boundary (totem-wire 10). Other messages in those frames would be lost; if one reported
+     * that a process left its group, the nodes would disagree about group membership.
      */
     public void isolatePartlySentMessage() {
         Frame first = queue.peekFirst();

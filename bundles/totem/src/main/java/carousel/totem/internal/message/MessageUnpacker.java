@@ -11,9 +11,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Unpacks packets and reassembles fragmented messages (totem-wire 10). Each sender has a normal and a transitional
- * reassembly state. A message that was incomplete at a configuration change stays in the normal state until
- * synchronisation has finished (D-5).
+ * Unpacks packets and reassembles fragmented messages (totem-wire 10). Each sender has a second, transitional
+ * reassembly buffer for use during service synchronisation, so that a message that was incomplete at the ring change
+ * can be continued afterwards (protocol rule D-5).
  */
 public final class MessageUnpacker {
     private final RingContext context;
@@ -26,8 +26,7 @@ public final class MessageUnpacker {
 
     /** Delivers the messages that this frame completes (D-4). */
     public void unpack(Frame frame) {
-        int sender = Header.nodeId(
-                frame.bytes, frame.start); // not the originator, which may be sending for a node outside the ring
+        int sender = Header.nodeId(frame.bytes, frame.start); // may be a node outside the ring, unlike Mcast.systemFrom
         int packet = frame.start + Mcast.LENGTH;
         ByteBuffer bytes = frame.bytes;
         if (!PackedMessages.isValid(bytes, packet, frame.length - Mcast.LENGTH)) {

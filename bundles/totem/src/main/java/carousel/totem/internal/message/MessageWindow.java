@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unreleased messages of one ring, indexed by sequence number (Corosync's sort queue, D-1). The arrays grow with
- * the range of numbers in use, up to the fixed window size.
+ * Keeps a ring's messages by sequence number until all members have them (Corosync's sort queue, protocol rule D-1).
+ * The arrays grow with the range of numbers in use, up to {@link #MAX_MESSAGES}.
  */
 public final class MessageWindow {
     /** The window size: the maximum range of sequence numbers in use (totem-protocol 1). */
@@ -22,7 +22,7 @@ public final class MessageWindow {
     private int highSeq;
     /** The highest sequence number that was found missing. */
     private int highMissed;
-    /** Total capacity of the stored frames. */
+
     private long memoryBytes;
 
     public MessageWindow(FramePool pool, int start) {
@@ -38,7 +38,6 @@ public final class MessageWindow {
         return aru;
     }
 
-    /** Returns the highest sequence number received. */
     public int highSeq() {
         return highSeq;
     }
@@ -113,7 +112,7 @@ public final class MessageWindow {
         }
     }
 
-    /** Shrinks an empty window. Keeps it while messages are missing, because their miss counts are still needed. */
+    /** Shrinks the arrays if the window is empty, unless they still hold the miss counts of missing messages. */
     public void trim() {
         boolean isEmpty = lastReleased == highSeq && !SequenceNumber.precedes(lastReleased, highMissed);
         if (isEmpty && frames.length > INITIAL_CAPACITY) {

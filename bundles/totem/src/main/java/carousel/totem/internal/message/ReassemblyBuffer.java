@@ -53,7 +53,6 @@ final class ReassemblyBuffer {
         return length;
     }
 
-    /** Discards the reassembled data. */
     void discard() {
         length = 0;
         if (buffer != null) {

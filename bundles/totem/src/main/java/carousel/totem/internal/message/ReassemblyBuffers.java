@@ -4,7 +4,7 @@ import carousel.totem.internal.NodeSet;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The reassembly buffers of all senders, for either the normal or the transitional state (D-5). */
+/** Maps each sender to the buffer in which its fragmented message is reassembled (protocol rule D-5). */
 final class ReassemblyBuffers {
     private final NodeSet senders = new NodeSet();
     private final List<ReassemblyBuffer> assemblies = new ArrayList<>();

@@ -72,7 +72,6 @@ public final class SendQueues {
         return true;
     }
 
-    /** Returns whether both queues are empty. */
     public boolean isEmpty() {
         return normal.isEmpty() && transitional.isEmpty();
     }

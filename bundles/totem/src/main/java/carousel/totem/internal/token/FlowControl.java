@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 /** Limits how many messages a member may send per token visit (F-1, F-2). All numbers are unsigned and may wrap. */
 public final class FlowControl {
     private final RingContext context;
-    /** Messages sent at the previous visit (Corosync's trc). */
+    /** The number of messages sent at the previous token visit (Corosync's my_trc). */
     private int sentLastVisit;
-    /** Queue length at the previous visit (Corosync's pbl). */
+    /** The length of the send queue at the previous token visit (Corosync's my_pbl). */
     private int previousBacklog;
 
     public FlowControl(RingContext context) {
@@ -23,10 +23,11 @@ public final class FlowControl {
     }
 
     /**
-     * Returns how many messages this member may send at this visit (F-1). If more than window_size messages are in
-     * flight, only max_messages applies, as in Corosync. Otherwise a single wrong count could stall the ring.
+     * Returns how many messages this member may send at this token visit (protocol rule F-1). If the token counts more
+     * than window_size in flight, only max_messages applies, as in Corosync; otherwise one wrong count could stall the
+     * ring.
      *
-     * @param queueLength the current queue length (Corosync's cbl)
+     * @param queueLength the current length of the send queue (Corosync's my_cbl)
      */
     public int allowed(ByteBuffer token, int queueLength) {
         int windowSize = context.settings.windowSize();

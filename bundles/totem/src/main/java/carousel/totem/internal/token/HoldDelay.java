@@ -3,23 +3,19 @@ package carousel.totem.internal.token;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The minimum time after the last message before the representative holds the token, in addition to the idle visits
- * that T-3 requires.
+ * Keeps the representative from holding the token too soon after the last message.
  *
- * <p>A fast ring completes those visits in a few milliseconds. At about 100 messages per second, every message would
- * then find the token held and have to wait for its release. So the delay is enabled when another member requests the
- * token soon after the last message, and disabled again when a request comes after a longer pause.
+ * <p>A fast ring counts as idle after a few milliseconds (protocol rule T-3). At about 100 messages per second, every
+ * message would then have to wait for the held token. So the delay is enabled when another member requests the token
+ * soon after the last message, and disabled when a request comes after a longer pause.
  */
 final class HoldDelay {
-    /**
-     * The delay. It is longer than 30 visits take in a ring of Corosync daemons, and shorter than the hold time (T-3).
-     */
+    /** Longer than 30 token visits take in a ring of Corosync daemons, but shorter than the hold time (rule T-3). */
     static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private long trafficNanos;
     private long delayNanos;
 
-    /** Disables the delay. */
     void reset() {
         delayNanos = 0;
     }

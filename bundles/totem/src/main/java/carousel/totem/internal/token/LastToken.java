@@ -49,7 +49,7 @@ public final class LastToken {
         return bytes;
     }
 
-    /** Sets the final length, the sender and the target. */
+    /** Completes the token for sending by setting its length, sender and target. */
     public void finish(int tokenLength, int nodeId, int targetNodeId) {
         length = tokenLength;
         target = targetNodeId;

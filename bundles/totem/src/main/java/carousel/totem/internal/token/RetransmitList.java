@@ -48,10 +48,7 @@ final class RetransmitList {
         return sent;
     }
 
-    /**
-     * Requests the messages that have been missing for miss_count_const visits and so are unlikely to be still in
-     * flight.
-     */
+    /** Requests the retransmission of messages that have been missing for miss_count_const token visits. */
     void request(ByteBuffer token, MessageWindow window) {
         int entries = OrfToken.rtrEntries(token, 0);
         int last = OrfToken.seq(token, 0);

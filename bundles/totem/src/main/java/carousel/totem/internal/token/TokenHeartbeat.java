@@ -27,7 +27,6 @@ public final class TokenHeartbeat {
                 });
     }
 
-    /** Returns the heartbeat timeout (B-1). */
     public static long timeoutMillis(TotemSettings settings) {
         return settings.heartbeatFailuresAllowed() * settings.tokenRetransmitMillis()
                 + settings.maxNetworkDelayMillis();

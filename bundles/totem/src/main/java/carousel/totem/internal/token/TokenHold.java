@@ -22,17 +22,17 @@ public final class TokenHold {
     private final HoldDelay delay = new HoldDelay();
     private final ByteBuffer holdCancel =
             ByteBuffer.allocateDirect(HoldCancel.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
-    /** token.seq as received at the previous visit. */
+    /** The token's message sequence number at the previous token visit. */
     private int lastSeq;
-    /** Consecutive tokens with the same seq. */
+    /** The number of token visits in a row without a new message. */
     private int seqUnchanged;
 
     private boolean isHeld;
 
-    /** Whether the last token had the same seq as the one before. Unlike the count, a request does not reset it. */
+    /** Whether the last token showed no new message. Unlike {@code seqUnchanged}, a token request does not reset it. */
     private boolean wasIdleVisit;
 
-    /** @param release releases the held token, as a received hold cancel does */
+    /** Creates an instance. {@code release} forwards the held token when this node itself needs to send. */
     TokenHold(RingContext context, RingStates states, TokenTimers timers, Runnable release) {
         this.context = context;
         this.states = states;
@@ -91,14 +91,14 @@ public final class TokenHold {
         }
         isHeld = false;
         if (context.isRepresentative()) { // H-4: the representative sends no hold cancel to itself
-            delay.reset(); // a hold costs nothing when the holder itself is the sender
+            delay.reset(); // Holding the token does not delay this node's own messages.
             ownRequest.start(0); // deferred, to batch the messages of this event loop iteration
             return;
         }
         sendHoldCancel();
     }
 
-    /** Sends another hold cancel if the representative could be holding the token. */
+    /** Requests the token again with a hold cancel datagram, if the representative could be holding it. */
     void repeatRequest() {
         if (wasIdleVisit && !context.isRepresentative()) {
             sendHoldCancel();
@@ -111,7 +111,7 @@ public final class TokenHold {
         context.network.broadcast(holdCancel, true);
     }
 
-    /** Records a request for the token. The count of idle visits restarts, so the token is not held again soon. */
+    /** Records a request for the token, and restarts the idle count so that the token is not held again soon. */
     void tokenRequested() {
         if (isHeldHere()) {
             delay.requested(context.loop.nanoTime());

@@ -12,38 +12,34 @@ import java.util.concurrent.TimeUnit;
  */
 public final class TokenPacing {
     /**
-     * The delay: about one rotation of a ring of Corosync daemons, and far below the minimum token retransmit timeout
-     * of 30 ms.
+     * How long the token is delayed: about one rotation of a ring of Corosync daemons, and far below the minimum token
+     * retransmit timeout of 30 ms.
      */
     static final long DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
     /** The token is not delayed if it took longer than this to return. */
     static final long FAST_ROTATION_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
 
-    /**
-     * The minimum number of messages since the previous visit for a delay. It corresponds to about 20,000 per second.
-     */
+    /** The token is delayed only if this many messages were queued since its last visit (about 20,000 per second). */
     public static final int MIN_MESSAGES = 4;
 
-    /** The token is not delayed if the visit sent more than this, about half a frame. */
+    /** The token is not delayed if this node sent more bytes than this (about half a frame) during the token visit. */
     static final int MAX_SENT_BYTES = 32 << 10;
 
     private boolean isFast;
     private boolean wasPassed;
     private long passedNanos;
 
-    /** Forgets the previous visit because the token has stopped circulating. */
+    /** Forgets the previous token visit, because the token has stopped circulating. */
     void reset() {
         wasPassed = false;
         isFast = false;
     }
 
-    /** Records the arrival of the token. */
     void received(long nowNanos) {
         isFast = wasPassed && nowNanos - passedNanos <= FAST_ROTATION_NANOS;
     }
 
-    /** Records that the token was forwarded. */
     void passed(long nowNanos) {
         wasPassed = true;
         passedNanos = nowNanos;

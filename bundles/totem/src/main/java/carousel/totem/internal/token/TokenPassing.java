@@ -49,19 +49,19 @@ public final class TokenPassing {
 
     /** Hop counter of the last accepted token (Corosync's my_token_seq). */
     private int tokenSeq;
-    /** token.aru as received at the previous visit. */
+    /** The token's aru ("all received up to") as received at the previous token visit. */
     private int lastAru;
-    /** Bytes of the messages sent at this visit. */
+    /** The bytes sent during the current token visit. */
     private int sentBytes;
-    /** Consecutive visits at which a member held back the token's aru without progress (T-11). */
+    /** The number of token visits in a row at which a member still lacked the same message (protocol rule T-11). */
     private int aruCount;
-    /** Counts this process's messages across all rings. It is sent, but no receiver uses it. */
+    /** Counts this node's messages across all rings. Each message header carries it, but no receiver uses it. */
     private int thisSeqno;
     /** When unused memory was last released. */
     private long trimmedNanos;
     /**
-     * Whether this node holds the token after a visit that sent nothing, in a ring that all members have installed.
-     * Such a visit can be resumed (H-4).
+     * Whether this node holds the token of an installed ring and has sent nothing with it. It can then send new
+     * messages before it forwards the token (protocol rule H-4).
      */
     private boolean isResumable;
 
@@ -128,7 +128,7 @@ public final class TokenPassing {
                 || !RingIdField.matches(received, at + OrfToken.RING_OFFSET, context.ringId)) {
             return;
         }
-        if (!SequenceNumber.precedes(tokenSeq, OrfToken.tokenSeq(received, at))) { // T-5: a duplicate
+        if (!SequenceNumber.precedes(tokenSeq, OrfToken.tokenSeq(received, at))) { // T-5: ignore a duplicate
             if (!hold.isHeldHere()) {
                 heartbeat.tokenReceived();
             }
@@ -166,7 +166,7 @@ public final class TokenPassing {
             return;
         }
         boolean isRepairing = retransmitted > 0 || OrfToken.rtrEntries(token, 0) > 0;
-        // T-13: optionally, retransmissions also end the hold.
+        // Sending ends the token hold. If so configured, retransmissions also end it (protocol rule T-13).
         if (sent > 0 || (isRepairing && context.settings.cancelTokenHoldOnRetransmit())) {
             hold.end();
         }
@@ -267,7 +267,7 @@ public final class TokenPassing {
             if (frame.foreignSender != 0) {
                 Header.nodeId(frame.bytes, frame.start, frame.foreignSender);
             }
-            window.put(seq, frame); // D-2
+            window.put(seq, frame); // Keep it for delivery and retransmission (protocol rule D-2).
             context.network.broadcast(frame.datagram(), false);
         }
         OrfToken.seq(token, 0, seq);
@@ -292,12 +292,12 @@ public final class TokenPassing {
         }
     }
 
-    /** Returns whether this node has held back the token's aru for more than fail_recv_const visits (T-12). */
+    /** Returns whether this node has lacked a message for more than fail_recv_const token visits (rule T-12). */
     private boolean hasFailedToReceive(ByteBuffer token) {
         return aruCount > context.settings.failReceiveConst() && OrfToken.aruAddr(token, 0) == context.nodeId;
     }
 
-    /** Handles a request for the token. The representative releases the token (totem-protocol 5). */
+    /** Handles a member's request for the held token. If this node is the representative, it forwards the token. */
     public void holdCancelReceived() {
         hold.tokenRequested();
         if (context.isRepresentative() && !states.is(RingState.GATHER)) {
@@ -313,8 +313,8 @@ public final class TokenPassing {
     }
 
     /**
-     * Requests the token again, because the representative may hold it unnoticed: a hold cancel was lost, or a Corosync
-     * representative has counted duplicate tokens as idle visits (T-18).
+     * Requests the token again, in case the representative still holds it: the first request may have been lost, or a
+     * Corosync daemon may have taken duplicate tokens as a sign of an idle ring (protocol rule T-18).
      */
     private void tokenRetransmitted() {
         if (states.is(RingState.OPERATIONAL)
@@ -324,8 +324,8 @@ public final class TokenPassing {
     }
 
     /**
-     * Sends the messages queued while this node held the token, then forwards the token. This saves the messages a full
-     * rotation. The other members see one long visit (H-4).
+     * Sends the messages that were queued while this node held the token, then forwards the token. This saves them a
+     * full rotation. The other members just see one long token visit (protocol rule H-4).
      */
     private void resumeVisit() {
         ByteBuffer token = context.lastToken.bytes();

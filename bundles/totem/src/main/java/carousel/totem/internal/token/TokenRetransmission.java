@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * just when retransmissions are needed. A needless retransmission costs only one small datagram.
  */
 final class TokenRetransmission {
-    /** Allows for ordinary scheduling delays. */
+    /** Added to the retransmit timeout to allow for ordinary scheduling delays. */
     private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final long INITIAL_ROTATION_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -31,14 +31,14 @@ final class TokenRetransmission {
     /** Whether the representative is believed to hold the token, so that it is not expected back soon. */
     private boolean isIdle;
 
-    /** Whether the token was forwarded on an active ring, so that its return measures a rotation. */
+    /** Whether the token was forwarded on a busy ring, so that the time until it returns is a valid rotation sample. */
     private boolean isMeasuring;
 
     private boolean isAdaptive;
     private long expectedSinceNanos;
     private long delayNanos;
 
-    /** @param retransmitted runs after each adaptive retransmission on an active ring */
+    /** Creates an instance. {@code retransmitted} runs after each adaptive retransmission, unless the ring is idle. */
     TokenRetransmission(RingContext context, Failover failover, Runnable retransmitted) {
         this.context = context;
         this.failover = failover;
@@ -53,8 +53,8 @@ final class TokenRetransmission {
     }
 
     /**
-     * Starts the timer after a commit token was forwarded. A Corosync representative takes a duplicate for the end of the
-     * second round (K-8), so it gets none earlier than usual.
+     * Starts the timer after a commit token was forwarded. Keeps Corosync's interval if the receiver is a Corosync
+     * representative, which would mistake a duplicate for the end of the second rotation (protocol rule K-8).
      */
     void commitTokenSent(long nowNanos) {
         start(nowNanos, failover.isEnabled() && !isNextLegacyRepresentative(), false);
@@ -94,7 +94,7 @@ final class TokenRetransmission {
         }
     }
 
-    /** Expects the token soon, because a member has requested it from the representative. */
+    /** Shortens the retransmit timer, because a member has requested the held token and it should arrive soon. */
     void tokenRequested() {
         if (isAdaptive && isIdle && timer.isRunning()) {
             start(context.loop.nanoTime(), true, false);

@@ -26,7 +26,7 @@ public final class TokenTimers {
             ByteBuffer.allocateDirect(MergeDetect.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
     private long tokenSeenNanos;
 
-    /** @param retransmitted runs after each early retransmission of the token */
+    /** Creates the timers. {@code retransmitted} runs after each adaptive retransmission of the token. */
     TokenTimers(RingContext context, RingStates states, Runnable retransmitted) {
         this.context = context;
         this.states = states;
@@ -44,7 +44,7 @@ public final class TokenTimers {
         states.failover().tokenSent(tokenSeenNanos);
     }
 
-    /** Restarts the same timers after a commit token was sent. */
+    /** Restarts the loss, retransmit and warning timers after a commit token was sent. */
     void commitTokenSent() {
         startLossTimers();
         retransmission.commitTokenSent(tokenSeenNanos);

@@ -25,7 +25,6 @@ public final class TokenTimes {
         backlogs[last] = backlog;
     }
 
-    /** Records that the most recent token was forwarded. */
     public void passed(long nowNanos) {
         visitNanos[last] = nowNanos - receivedNanos[last];
     }

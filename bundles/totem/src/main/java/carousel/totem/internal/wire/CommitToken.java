@@ -11,23 +11,23 @@ public final class CommitToken {
     public static final int RING_OFFSET = 17;
     /** Offset of an unused flag. */
     public static final int RETRANS_FLG_OFFSET = 29;
-    /** Offset of the number of filled entries. */
+    /** Offset of the number of members that have filled in their entry. */
     public static final int MEMB_INDEX_OFFSET = 33;
     /** Offset of the number of members. */
     public static final int ADDR_ENTRIES_OFFSET = 37;
-    /** Offset of the first address; the entries follow the last. */
+    /** Offset of the list of member node ids. It is followed by one entry per member, which describes its old ring. */
     public static final int ADDR_OFFSET = 41;
-    /** Bytes of an address. */
+    /** Size in bytes of a node id in the member list. */
     public static final int ADDR_LENGTH = 4;
     /** Offset of the old ring id in an entry. */
     public static final int ENTRY_RING_OFFSET = 0;
-    /** Offset of aru in an entry. */
+    /** Offset, in a member's entry, of the sequence number up to which it has all old messages. */
     public static final int ENTRY_ARU_OFFSET = 12;
     /** Offset of the last delivered sequence number in an entry. */
     public static final int ENTRY_HIGH_DELIVERED_OFFSET = 16;
-    /** Offset of the flag for "nothing missing" in an entry. */
+    /** Offset, in a member's entry, of the flag that it has all old messages. */
     public static final int ENTRY_RECEIVED_FLG_OFFSET = 20;
-    /** Bytes of an entry. */
+
     public static final int ENTRY_LENGTH = 24;
 
     private CommitToken() {}
@@ -64,7 +64,7 @@ public final class CommitToken {
         return ADDR_OFFSET + (ADDR_LENGTH + ENTRY_LENGTH) * addrEntries;
     }
 
-    /** Writes all fields before the addresses. */
+    /** Writes all fields before the member list. */
     public static void put(
             ByteBuffer buffer, int at, int nodeId, int tokenSeq, RingId ringId, int membIndex, int addrEntries) {
         Header.put(buffer, at, MessageType.COMMIT_TOKEN, (byte) 0, nodeId, 0);
@@ -80,17 +80,15 @@ public final class CommitToken {
         return buffer.getInt(at + TOKEN_SEQ_OFFSET);
     }
 
-    /** Sets the hop counter. */
     public static void tokenSeq(ByteBuffer buffer, int at, int tokenSeq) {
         buffer.putInt(at + TOKEN_SEQ_OFFSET, tokenSeq);
     }
 
-    /** Returns the number of filled entries. */
+    /** Returns the number of members that have filled in their entry. */
     public static int membIndex(ByteBuffer buffer, int at) {
         return buffer.getInt(at + MEMB_INDEX_OFFSET);
     }
 
-    /** Sets the number of filled entries. */
     public static void membIndex(ByteBuffer buffer, int at, int index) {
         buffer.putInt(at + MEMB_INDEX_OFFSET, index);
     }
@@ -105,7 +103,6 @@ public final class CommitToken {
         return buffer.getInt(at + ADDR_OFFSET + ADDR_LENGTH * index);
     }
 
-    /** Sets a member's node id. */
     public static void addr(ByteBuffer buffer, int at, int index, int nodeId) {
         buffer.putInt(at + ADDR_OFFSET + ADDR_LENGTH * index, nodeId);
     }
@@ -115,7 +112,7 @@ public final class CommitToken {
         return at + ADDR_OFFSET + ADDR_LENGTH * addrEntries(buffer, at) + ENTRY_LENGTH * index;
     }
 
-    /** Writes a member's entry. */
+    /** Writes a member's entry, which describes its state in its old ring. */
     public static void putEntry(
             ByteBuffer buffer, int entry, RingId oldRing, int aru, int highDelivered, boolean receivedFlag) {
         RingIdField.put(buffer, entry + ENTRY_RING_OFFSET, oldRing);
@@ -139,12 +136,10 @@ public final class CommitToken {
         return buffer.getInt(entry + ENTRY_RECEIVED_FLG_OFFSET) != 0;
     }
 
-    /** Sets whether the member has all messages of its old ring. */
     public static void receivedFlag(ByteBuffer buffer, int entry, boolean flag) {
         buffer.putInt(entry + ENTRY_RECEIVED_FLG_OFFSET, flag ? 1 : 0);
     }
 
-    /** Describes the token for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         StringBuilder text = new StringBuilder("commit token ring ")
                 .append(RingIdField.describe(buffer, at + RING_OFFSET))

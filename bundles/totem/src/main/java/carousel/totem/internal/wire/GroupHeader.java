@@ -10,13 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The header at the start of a message that names its destination groups (totem-wire 11). */
 public final class GroupHeader {
-    /** Offset of the number of groups. */
     public static final int GROUP_COUNT_OFFSET = 0;
     /** Offset of the first group's name length. */
     public static final int GROUP_LENS_OFFSET = 2;
     /** Size of a name length field in bytes. */
     public static final int GROUP_LEN_LENGTH = 2;
-    /** Maximum number of groups per message. */
+
     public static final int MAX_GROUPS = 32;
     /** Result of {@link #length} for a header that is malformed. */
     public static final int MALFORMED = -1;
@@ -69,12 +68,10 @@ public final class GroupHeader {
         return end > length ? MALFORMED : end;
     }
 
-    /** Returns the number of groups. */
     public static int groupCount(ByteBuffer buffer, int at) {
         return Short.toUnsignedInt(buffer.getShort(at + GROUP_COUNT_OFFSET));
     }
 
-    /** Returns the length of a group's name in bytes. */
     public static int groupLength(ByteBuffer buffer, int at, int index) {
         return Short.toUnsignedInt(buffer.getShort(at + GROUP_LENS_OFFSET + GROUP_LEN_LENGTH * index));
     }
@@ -107,7 +104,6 @@ public final class GroupHeader {
         return true;
     }
 
-    /** Describes the header for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         StringBuilder text = new StringBuilder("groups");
         int count = groupCount(buffer, at);

@@ -6,31 +6,25 @@ import java.nio.ByteBuffer;
 public final class Header {
     /** First field of a datagram, as a little-endian number. */
     public static final short MAGIC = (short) 0xC070;
-    /** Version of the protocol. */
+
     public static final byte VERSION = 3;
     /** Value of {@link #encapsulated} for a message of an old ring inside a message of the new one. */
     public static final byte ENCAPSULATED = 1;
     /** Value of {@link #encapsulated} for a plain message. */
     public static final byte PLAIN = 2;
 
-    /** Offset of the magic. */
     public static final int MAGIC_OFFSET = 0;
-    /** Offset of the version. */
     public static final int VERSION_OFFSET = 2;
-    /** Offset of the type. */
     public static final int TYPE_OFFSET = 3;
-    /** Offset of the encapsulation mark. */
     public static final int ENCAPSULATED_OFFSET = 4;
     /** Offset of the sender. */
     public static final int NODE_ID_OFFSET = 5;
-    /** Offset of the target. */
+
     public static final int TARGET_OFFSET = 9;
-    /** Bytes of the header. */
     public static final int LENGTH = 13;
 
-    /** Maximum length of a datagram. */
     public static final int MAX_DATAGRAM_BYTES = 65_536;
-    /** Maximum number of members in a list. */
+    /** The maximum number of nodes in a join message's list or in a commit token. */
     public static final int MAX_MEMBERS = 384;
 
     private Header() {}
@@ -53,7 +47,6 @@ public final class Header {
         return type < 0 || type >= MessageType.count() ? ValidationResult.BAD_TYPE : ValidationResult.ACCEPTED;
     }
 
-    /** Writes the whole header. */
     public static void put(ByteBuffer buffer, int at, MessageType type, byte encapsulated, int nodeId, int target) {
         buffer.putShort(at + MAGIC_OFFSET, MAGIC);
         buffer.put(at + VERSION_OFFSET, VERSION);
@@ -73,12 +66,11 @@ public final class Header {
         return buffer.get(at + ENCAPSULATED_OFFSET);
     }
 
-    /** Returns the node that built the datagram, or 0 for a leave message. */
+    /** Returns the sending node: 0 in a leave message, or the outside node on whose behalf a message is sent. */
     public static int nodeId(ByteBuffer buffer, int at) {
         return buffer.getInt(at + NODE_ID_OFFSET);
     }
 
-    /** Sets the node that built the datagram. */
     public static void nodeId(ByteBuffer buffer, int at, int nodeId) {
         buffer.putInt(at + NODE_ID_OFFSET, nodeId);
     }
@@ -88,7 +80,6 @@ public final class Header {
         return buffer.getInt(at + TARGET_OFFSET);
     }
 
-    /** Sets the target node; 0 means all nodes. */
     public static void target(ByteBuffer buffer, int at, int target) {
         buffer.putInt(at + TARGET_OFFSET, target);
     }

@@ -5,25 +5,20 @@ import java.nio.ByteBuffer;
 
 /** The datagram that asks the representative of an idle ring to release the token (totem-wire 9). */
 public final class HoldCancel {
-    /** Offset of the ring id. */
     public static final int RING_OFFSET = 13;
-    /** Bytes of the datagram. */
     public static final int LENGTH = 25;
 
     private HoldCancel() {}
 
-    /** Validates the fields after the common header. */
     public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
         return length < LENGTH ? ValidationResult.TRUNCATED : ValidationResult.ACCEPTED;
     }
 
-    /** Writes the whole datagram. */
     public static void put(ByteBuffer buffer, int at, int nodeId, RingId ringId) {
         Header.put(buffer, at, MessageType.HOLD_CANCEL, (byte) 0, nodeId, 0);
         RingIdField.put(buffer, at + RING_OFFSET, ringId);
     }
 
-    /** Describes the datagram for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         return "hold cancel ring " + RingIdField.describe(buffer, at + RING_OFFSET) + " from "
                 + Integer.toUnsignedString(Header.nodeId(buffer, at));

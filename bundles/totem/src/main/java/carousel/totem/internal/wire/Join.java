@@ -10,18 +10,17 @@ public final class Join {
     public static final int PROC_ENTRIES_OFFSET = 17;
     /** Offset of the number of failed nodes. */
     public static final int FAILED_ENTRIES_OFFSET = 21;
-    /** Offset of the sender's ring sequence. */
+
     public static final int RING_SEQ_OFFSET = 25;
-    /** Offset of the first candidate; the failed nodes follow the last. */
+    /** Offset of the list of candidates, which is followed by the list of failed nodes. */
     public static final int LISTS_OFFSET = 33;
-    /** Bytes of a node id in a list. */
+    /** Size in bytes of a node id in a list. */
     public static final int ENTRY_LENGTH = 4;
     /** The node id in the header of a leave message. */
     public static final int LEAVE_NODE_ID = 0;
 
     private Join() {}
 
-    /** Validates the fields after the common header. */
     public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
         if (length < LISTS_OFFSET) {
             return ValidationResult.TRUNCATED;
@@ -66,7 +65,6 @@ public final class Join {
         return buffer.getInt(at + PROC_ENTRIES_OFFSET);
     }
 
-    /** Returns the number of failed nodes. */
     public static int failedEntries(ByteBuffer buffer, int at) {
         return buffer.getInt(at + FAILED_ENTRIES_OFFSET);
     }
@@ -86,12 +84,10 @@ public final class Join {
         return at + LISTS_OFFSET + ENTRY_LENGTH * procEntries(buffer, at);
     }
 
-    /** Returns whether this is a leave message. */
     public static boolean isLeave(ByteBuffer buffer, int at) {
         return Header.nodeId(buffer, at) == LEAVE_NODE_ID;
     }
 
-    /** Describes the join for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         StringBuilder text = new StringBuilder(isLeave(buffer, at) ? "leave from " : "join from ")
                 .append(Integer.toUnsignedString(systemFrom(buffer, at)))

@@ -5,29 +5,27 @@ import java.nio.ByteBuffer;
 
 /** The header of a totally ordered message (totem-wire 5). */
 public final class Mcast {
-    /** Offset of the originator. */
+    /** Offset of the id of the member that sent the message. */
     public static final int SYSTEM_FROM_OFFSET = 13;
-    /** Offset of the sequence number. */
+
     public static final int SEQ_OFFSET = 17;
-    /** Offset of the originator's counter. */
+    /** Offset of the sender's own message counter. */
     public static final int THIS_SEQNO_OFFSET = 21;
-    /** Offset of the ring id. */
+
     public static final int RING_OFFSET = 25;
     /** Offset of a field that is never set. */
     public static final int NODE_ID_OFFSET = 37;
-    /** Offset of the guarantee. */
+
     public static final int GUARANTEE_OFFSET = 41;
-    /** Bytes of the header; the payload follows. */
+    /** Size of the header in bytes. The payload follows it. */
     public static final int LENGTH = 45;
 
     private Mcast() {}
 
-    /** Validates the fields after the common header. */
     public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
         return length < LENGTH ? ValidationResult.TRUNCATED : ValidationResult.ACCEPTED;
     }
 
-    /** Writes the whole header. */
     public static void put(
             ByteBuffer buffer, int at, byte encapsulated, int systemFrom, int seq, int thisSeqno, RingId ringId) {
         Header.put(buffer, at, MessageType.MCAST, encapsulated, systemFrom, 0);
@@ -39,7 +37,7 @@ public final class Mcast {
         buffer.putInt(at + GUARANTEE_OFFSET, 0);
     }
 
-    /** Returns the originator. */
+    /** Returns the id of the member that sent the message. */
     public static int systemFrom(ByteBuffer buffer, int at) {
         return buffer.getInt(at + SYSTEM_FROM_OFFSET);
     }
@@ -59,7 +57,6 @@ public final class Mcast {
         return buffer.getInt(at + GUARANTEE_OFFSET);
     }
 
-    /** Describes the message for logs. */
     public static String describe(ByteBuffer buffer, int at, int length) {
         return (Header.encapsulated(buffer, at) == Header.ENCAPSULATED ? "encapsulated mcast ring " : "mcast ring ")
                 + RingIdField.describe(buffer, at + RING_OFFSET) + " from "

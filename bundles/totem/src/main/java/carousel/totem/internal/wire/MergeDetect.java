@@ -9,17 +9,15 @@ public final class MergeDetect {
     public static final int SYSTEM_FROM_OFFSET = 13;
     /** Offset of the sender's ring. */
     public static final int RING_OFFSET = 17;
-    /** Bytes of the datagram. */
+
     public static final int LENGTH = 29;
 
     private MergeDetect() {}
 
-    /** Validates the fields after the common header. */
     public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
         return length < LENGTH ? ValidationResult.TRUNCATED : ValidationResult.ACCEPTED;
     }
 
-    /** Writes the whole datagram. */
     public static void put(ByteBuffer buffer, int at, int nodeId, RingId ringId) {
         Header.put(buffer, at, MessageType.MERGE_DETECT, (byte) 0, nodeId, 0);
         buffer.putInt(at + SYSTEM_FROM_OFFSET, nodeId);
@@ -31,7 +29,6 @@ public final class MergeDetect {
         return buffer.getInt(at + SYSTEM_FROM_OFFSET);
     }
 
-    /** Describes the datagram for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         return "merge detect ring " + RingIdField.describe(buffer, at + RING_OFFSET) + " from "
                 + Integer.toUnsignedString(systemFrom(buffer, at));

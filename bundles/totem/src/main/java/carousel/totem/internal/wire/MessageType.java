@@ -2,7 +2,7 @@ package carousel.totem.internal.wire;
 
 /** The types of datagrams, in the order of their numbers on the wire (totem-wire 2). */
 public enum MessageType {
-    /** The token. */
+    /** The regular token, which grants the right to send (ORF: ordering, reliability, flow control). */
     ORF_TOKEN(0),
     /** A totally ordered message. */
     MCAST(1),
@@ -23,7 +23,6 @@ public enum MessageType {
         this.number = (byte) number;
     }
 
-    /** Returns the number of types. */
     public static int count() {
         return ALL.length;
     }

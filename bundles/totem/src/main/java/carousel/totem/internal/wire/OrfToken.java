@@ -11,34 +11,32 @@ public final class OrfToken {
     public static final int TOKEN_SEQ_OFFSET = 17;
     /** Offset of aru ("all received up to"). */
     public static final int ARU_OFFSET = 21;
-    /** Offset of the node that lowered aru. */
+    /** Offset of the id of the node that is furthest behind in receiving messages, or 0 if none is behind. */
     public static final int ARU_ADDR_OFFSET = 25;
-    /** Offset of the ring id. */
+
     public static final int RING_OFFSET = 29;
-    /** Offset of the backlog. */
     public static final int BACKLOG_OFFSET = 41;
     /** Offset of the flow control count. */
     public static final int FCC_OFFSET = 45;
-    /** Offset of the recovery flag. */
+    /** Offset of the flag that is set while a member still resends old messages during recovery. */
     public static final int RETRANS_FLG_OFFSET = 49;
     /** Offset of the number of retransmit requests. */
     public static final int RTR_ENTRIES_OFFSET = 53;
     /** Offset of the first retransmit request. */
     public static final int RTR_LIST_OFFSET = 57;
-    /** Bytes of a request: ring id and sequence number. */
+    /** Size in bytes of a retransmit request: a ring id and a sequence number. */
     public static final int RTR_ITEM_LENGTH = 16;
     /** Offset of the sequence number inside a request. */
     public static final int RTR_ITEM_SEQ_OFFSET = RingIdField.LENGTH;
     /** Maximum number of retransmit requests in a token. */
     public static final int MAX_RTR_ENTRIES = 30;
-    /** Bytes of the longest token a member builds. */
+    /** Size in bytes of a token with a full retransmit list. */
     public static final int MAX_LENGTH = RTR_LIST_OFFSET + MAX_RTR_ENTRIES * RTR_ITEM_LENGTH;
     /** Size of the receiver's buffer. Longer tokens are dropped. */
     public static final int MAX_RECEIVED_BYTES = 1500;
 
     private OrfToken() {}
 
-    /** Validates the fields after the common header. */
     public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
         if (length < RTR_LIST_OFFSET) {
             return ValidationResult.TRUNCATED;
@@ -77,17 +75,15 @@ public final class OrfToken {
         return buffer.getInt(at + SEQ_OFFSET);
     }
 
-    /** Sets the highest assigned sequence number. */
     public static void seq(ByteBuffer buffer, int at, int seq) {
         buffer.putInt(at + SEQ_OFFSET, seq);
     }
 
-    /** Returns the hop counter. */
+    /** Returns the hop counter, which each member increments, so that duplicate tokens can be detected. */
     public static int tokenSeq(ByteBuffer buffer, int at) {
         return buffer.getInt(at + TOKEN_SEQ_OFFSET);
     }
 
-    /** Sets the hop counter. */
     public static void tokenSeq(ByteBuffer buffer, int at, int tokenSeq) {
         buffer.putInt(at + TOKEN_SEQ_OFFSET, tokenSeq);
     }
@@ -97,27 +93,24 @@ public final class OrfToken {
         return buffer.getInt(at + ARU_OFFSET);
     }
 
-    /** Sets aru. */
     public static void aru(ByteBuffer buffer, int at, int aru) {
         buffer.putInt(at + ARU_OFFSET, aru);
     }
 
-    /** Returns the node that lowered aru, or 0 if none did. */
+    /** Returns the node that lowered the token's aru ("all received up to") because it lacks a message, or 0. */
     public static int aruAddr(ByteBuffer buffer, int at) {
         return buffer.getInt(at + ARU_ADDR_OFFSET);
     }
 
-    /** Sets the node that lowered aru. */
     public static void aruAddr(ByteBuffer buffer, int at, int nodeId) {
         buffer.putInt(at + ARU_ADDR_OFFSET, nodeId);
     }
 
-    /** Returns the sum of the members' queue lengths. */
+    /** Returns the sum of the lengths of the members' send queues. */
     public static int backlog(ByteBuffer buffer, int at) {
         return buffer.getInt(at + BACKLOG_OFFSET);
     }
 
-    /** Sets the sum of the queue lengths. */
     public static void backlog(ByteBuffer buffer, int at, int backlog) {
         buffer.putInt(at + BACKLOG_OFFSET, backlog);
     }
@@ -127,7 +120,6 @@ public final class OrfToken {
         return buffer.getInt(at + FCC_OFFSET);
     }
 
-    /** Sets the number of messages sent during the last rotation. */
     public static void fcc(ByteBuffer buffer, int at, int fcc) {
         buffer.putInt(at + FCC_OFFSET, fcc);
     }
@@ -137,7 +129,6 @@ public final class OrfToken {
         return buffer.getInt(at + RETRANS_FLG_OFFSET);
     }
 
-    /** Sets the recovery flag. */
     public static void retransFlg(ByteBuffer buffer, int at, int flag) {
         buffer.putInt(at + RETRANS_FLG_OFFSET, flag);
     }
@@ -147,7 +138,6 @@ public final class OrfToken {
         return buffer.getInt(at + RTR_ENTRIES_OFFSET);
     }
 
-    /** Sets the number of retransmit requests. */
     public static void rtrEntries(ByteBuffer buffer, int at, int entries) {
         buffer.putInt(at + RTR_ENTRIES_OFFSET, entries);
     }
@@ -169,7 +159,6 @@ public final class OrfToken {
         buffer.putInt(item + RTR_ITEM_SEQ_OFFSET, seq);
     }
 
-    /** Describes the token for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         StringBuilder text = new StringBuilder("token ring ")
                 .append(RingIdField.describe(buffer, at + RING_OFFSET))

@@ -2,11 +2,11 @@ package carousel.totem.internal.wire;
 
 import java.nio.ByteBuffer;
 
-/** A totempg packet: one mcast that holds several parts, each a message or a fragment of one (totem-wire 10). */
+/** The payload of one ring message, which packs several parts: whole messages or fragments (totem-wire 10). */
 public final class PackedMessages {
-    /** Offset of the version, 0. */
+    /** Offset of the version field, which is always 0. */
     public static final int VERSION_OFFSET = 0;
-    /** Offset of the type, 0. */
+    /** Offset of the type field, which is always 0. */
     public static final int TYPE_OFFSET = 2;
     /** Offset of the field that marks the last part as continuing in the sender's next packet. */
     public static final int FRAGMENTED_OFFSET = 4;
@@ -42,7 +42,7 @@ public final class PackedMessages {
         return MSG_LENS_OFFSET + MSG_LEN_LENGTH * messageCount;
     }
 
-    /** Writes all fields before the lengths. */
+    /** Writes the header fields that precede the list of part lengths. */
     public static void put(ByteBuffer buffer, int at, int fragmented, int continuation, int messageCount) {
         buffer.putShort(at + VERSION_OFFSET, (short) 0);
         buffer.putShort(at + TYPE_OFFSET, (short) 0);
@@ -61,7 +61,6 @@ public final class PackedMessages {
         return Byte.toUnsignedInt(buffer.get(at + CONTINUATION_OFFSET));
     }
 
-    /** Returns the number of parts. */
     public static int messageCount(ByteBuffer buffer, int at) {
         return Short.toUnsignedInt(buffer.getShort(at + MSG_COUNT_OFFSET));
     }
@@ -71,12 +70,10 @@ public final class PackedMessages {
         return Short.toUnsignedInt(buffer.getShort(at + MSG_LENS_OFFSET + MSG_LEN_LENGTH * index));
     }
 
-    /** Sets the length of a part in bytes. */
     public static void messageLength(ByteBuffer buffer, int at, int index, int length) {
         buffer.putShort(at + MSG_LENS_OFFSET + MSG_LEN_LENGTH * index, (short) length);
     }
 
-    /** Describes the packet for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         StringBuilder text = new StringBuilder("packet fragmented ")
                 .append(fragmented(buffer, at))

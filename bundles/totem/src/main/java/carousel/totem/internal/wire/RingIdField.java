@@ -5,11 +5,8 @@ import java.nio.ByteBuffer;
 
 /** A ring id inside a datagram (totem-wire 3). */
 public final class RingIdField {
-    /** Offset of the representative. */
     public static final int REPRESENTATIVE_OFFSET = 0;
-    /** Offset of the sequence. */
     public static final int SEQUENCE_OFFSET = 4;
-    /** Bytes of a ring id. */
     public static final int LENGTH = 12;
 
     private RingIdField() {}
@@ -19,7 +16,6 @@ public final class RingIdField {
         return buffer.getInt(at + REPRESENTATIVE_OFFSET);
     }
 
-    /** Returns the ring sequence. */
     public static long sequence(ByteBuffer buffer, int at) {
         return buffer.getLong(at + SEQUENCE_OFFSET);
     }
@@ -29,13 +25,11 @@ public final class RingIdField {
         return new RingId(representative(buffer, at), sequence(buffer, at));
     }
 
-    /** Writes a ring id. */
     public static void put(ByteBuffer buffer, int at, RingId ringId) {
         buffer.putInt(at + REPRESENTATIVE_OFFSET, ringId.representative());
         buffer.putLong(at + SEQUENCE_OFFSET, ringId.sequence());
     }
 
-    /** Returns whether the field equals the given ring id. */
     public static boolean matches(ByteBuffer buffer, int at, RingId ringId) {
         return representative(buffer, at) == ringId.representative() && sequence(buffer, at) == ringId.sequence();
     }

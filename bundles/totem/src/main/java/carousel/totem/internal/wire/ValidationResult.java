@@ -2,7 +2,6 @@ package carousel.totem.internal.wire;
 
 /** The result of validating a datagram (totem-wire 2). */
 public enum ValidationResult {
-    /** Well formed. */
     ACCEPTED("accepted"),
     /** Shorter than the common header. */
     TOO_SHORT("is too short"),
@@ -10,15 +9,12 @@ public enum ValidationResult {
     SWAPPED_BYTE_ORDER("is from a node with a different byte order"),
     /** Not a Corosync 3 datagram. */
     BAD_MAGIC("has bad magic number"),
-    /** Another version of the protocol. */
     BAD_VERSION("has unsupported version"),
-    /** An unknown datagram type. */
     BAD_TYPE("has wrong type"),
-    /** Shorter than its type or its lists need. */
+    /** The datagram is too short for the fields of its type or for the list sizes that it declares. */
     TRUNCATED("is shorter than its type or lists need"),
     /** Longer than the receiver's buffer. */
     TOO_LONG("is too long"),
-    /** A list is longer than allowed. */
     TOO_MANY_ENTRIES("has too many list entries"),
     /** Contains a value or list that no correct member would send. */
     INCONSISTENT("has inconsistent fields"),
