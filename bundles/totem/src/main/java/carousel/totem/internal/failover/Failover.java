@@ -80,6 +80,7 @@ public final class Failover {
             quality.reset();
             legacyQuarantine.clear();
             quarantine.release("adaptive failure detection was disabled");
+            context.network.confineTo(null);
         }
         scheduleCheck();
     }
@@ -203,7 +204,6 @@ public final class Failover {
         if (quarantine.isActive()) {
             quality.reset();
             quarantine.update(wasPaused);
-
         } else if (peers.isQuarantineEnabled() && !quarantine.holdDown().isOverridden() && quality.isAtFault()) {
             if (context.members.size() > 1) {
                 states.gathering().sendLeave();
@@ -431,7 +431,7 @@ public final class Failover {
     public boolean release(int nodeId) {
         scheduleCheck();
         if (nodeId != context.nodeId) {
-            return quarantinedPeers.release(nodeId);
+            return isEnabled() && quarantinedPeers.release(nodeId);
         }
         if (!quarantine.isActive()) {
             return false;

@@ -50,6 +50,9 @@ final class LegacyQuarantine {
 
     /** Counts an eviction of a legacy node, and requests its quarantine if it was also evicted recently. */
     void evicted(int nodeId) {
+        if (!peers.isQuarantineEnabled()) {
+            return;
+        }
         Suspect suspect = suspect(nodeId);
         if (!suspect.holdDown.isActive() && !isExcluded(nodeId) && suspect.holdDown.countFailure() > 1) {
             accuse(suspect, Reason.FLAPPING);

@@ -240,6 +240,19 @@ class FailoverTest {
     }
 
     @Test
+    void disablingReconnectsADaemonThatIsBeingExcluded() {
+        TestCluster cluster = new TestCluster(3, 3);
+        cluster.node(3).lossPercent = 50;
+        cluster.millisUntil(() -> quarantined(cluster, 1).equals(List.of(3)));
+        cluster.node(1).totem.setFailover(FailoverSettings.OFF);
+        cluster.node(2).totem.setFailover(FailoverSettings.OFF);
+        cluster.runMillis(30_000);
+
+        assertEquals(List.of(1, 2, 3), cluster.node(1).ring);
+        assertFalse(cluster.node(1).totem.releaseQuarantine(3));
+    }
+
+    @Test
     void Q2_pausesOfTheMajorityDoNotQuarantineTheRunningNode() {
         TestCluster cluster = new TestCluster(3);
         cluster.node(3).rings.clear();
