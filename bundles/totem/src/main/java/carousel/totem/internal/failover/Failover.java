@@ -67,7 +67,7 @@ public final class Failover {
         quarantinedPeers = new QuarantinedPeers(peers, faults);
         legacyQuarantine = new LegacyQuarantine(context, peers);
         readmission = new Readmission(context, peers);
-        timer = context.newTimer(this::check);
+        timer = context.newTimer(() -> peers.withCachedNotes(this::check));
         tokenSentNanos = context.loop.nanoTime();
     }
 

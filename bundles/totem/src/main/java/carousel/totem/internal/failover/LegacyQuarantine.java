@@ -78,6 +78,10 @@ final class LegacyQuarantine {
     void update(long elapsedNanos, boolean hasMajority) {
         List<Integer> legacy = peers.select(peers::isLegacy).toList();
         suspects.keySet().retainAll(legacy);
+        if (legacy.isEmpty()) {
+            excluded = Map.of();
+            return;
+        }
         NodeSet witnesses = peers.select(context.members, id -> !peers.isLegacy(id) && peers.isResponsive(id));
         if (peers.isQuarantineEnabled() && hasMajority) {
             boolean mayAccuse = peers.isMajorityWithSelf(peers.select(

@@ -5,8 +5,11 @@ import carousel.api.knet.Route;
 import carousel.api.totem.FailoverSettings;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Interprets the link layer's measurements of the other nodes, and counts their votes. */
 final class Peers {
@@ -26,6 +29,9 @@ final class Peers {
 
     private boolean hasLegacyPeer;
     private boolean isMessageStuck;
+
+    /** The notes that were decoded during the current {@link #withCachedNotes} call, or null outside of one. */
+    private @Nullable Map<Integer, RingNote> cachedNotes;
 
     Peers(RingContext context) {
         this.context = context;
@@ -77,7 +83,21 @@ final class Peers {
         return select(configured, condition);
     }
 
+    /** Runs a task that reads each peer's note many times. No report can arrive while it runs on the event loop. */
+    void withCachedNotes(Runnable task) {
+        cachedNotes = new HashMap<>();
+        try {
+            task.run();
+        } finally {
+            cachedNotes = null;
+        }
+    }
+
     RingNote note(int nodeId) {
+        return cachedNotes == null ? decodeNote(nodeId) : cachedNotes.computeIfAbsent(nodeId, this::decodeNote);
+    }
+
+    private RingNote decodeNote(int nodeId) {
         return links().isCapable(nodeId) ? RingNote.decode(links().note(nodeId)) : RingNote.NONE;
     }
 
