@@ -13,8 +13,8 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface ConfigurationDraft {
     /**
-     * Returns the encryption settings, which do not depend on host names. Returns null if traffic is to be unencrypted
-     * or the settings cannot be used.
+     * Returns the encryption settings, or null if traffic is to be unencrypted or the settings cannot be used. This
+     * method can be called before {@link #lookUpNames}.
      */
     @Nullable
     CryptoSettings crypto();
@@ -29,7 +29,7 @@ public interface ConfigurationDraft {
     Optional<ReloadPlan> plan(ClusterConfiguration running) throws ConfigurationException;
 
     /**
-     * Resolves the host names that the last call of {@link #plan} lacked. The lookups run concurrently on other threads
+     * Resolves the host names that made {@link #plan} return empty. The lookups run concurrently on other threads
      * and return the system's current results. A name that is not resolved within 20 seconds counts as unknown.
      *
      * <p>This method does not block. Do not use the draft until the future has completed.

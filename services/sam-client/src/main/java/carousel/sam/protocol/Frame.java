@@ -34,7 +34,7 @@ public record Frame(Kind kind, ByteBuffer content) {
         STOP(4),
         /** A heartbeat. */
         BEAT(5),
-        /** Stores data for later instances. Acknowledged with DONE. */
+        /** Stores data that the application can read after a restart. Acknowledged with DONE. */
         STORE(6),
         /** Marks the application as failed, so that the supervisor kills it. */
         FAIL(7),

@@ -249,7 +249,8 @@ public final class TokenPassing {
         if (SequenceNumber.precedes(limit, seq)) {
             return 0;
         }
-        boolean isBounded = states.is(RingState.OPERATIONAL); // recovery resends messages already in memory
+        // The memory limit does not apply in RECOVERY, which only resends messages that are already in memory.
+        boolean isBounded = states.is(RingState.OPERATIONAL);
         int sent = 0;
         while (sent < allowed
                 && !(isBounded && window.memoryBytes() >= MAX_WINDOW_BYTES)

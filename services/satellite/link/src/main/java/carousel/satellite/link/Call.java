@@ -22,7 +22,7 @@ public sealed interface Call {
      * Calls {@link carousel.api.cmap.Cmap#track} or {@link carousel.api.cmap.Cmap#trackAll}.
      *
      * @param track the id that the satellite assigns to the track
-     * @param kinds the sum of the numbers of the event kinds
+     * @param kinds a bit mask of the event kinds to report
      */
     record Track(int track, CmapMap map, String key, boolean isPrefix, int kinds) implements Call {}
 
