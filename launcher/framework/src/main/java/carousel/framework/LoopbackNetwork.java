@@ -68,7 +68,8 @@ public final class LoopbackNetwork implements AutoCloseable {
             }
         }
         throw new IOException("UDP port " + PORT + " is in use in each block from 127." + FIRST_BLOCK + ".0.0 to 127."
-                + (FIRST_BLOCK + BLOCKS - 1) + ".0.0, expected one where it is free.");
+                + (FIRST_BLOCK + BLOCKS - 1) + ".0.0. Stop other test clusters, or the program that listens on this"
+                + " port.");
     }
 
     private static boolean isFree(int block, int nodes, int links) {
@@ -107,7 +108,7 @@ public final class LoopbackNetwork implements AutoCloseable {
         try {
             return InetAddress.getByAddress(new byte[] {LOOPBACK, (byte) block, (byte) link, (byte) node});
         } catch (UnknownHostException e) {
-            throw new AssertionError("four bytes are an address", e);
+            throw new AssertionError("The JDK rejected an IP address of 4 bytes.", e);
         }
     }
 

@@ -37,7 +37,8 @@ final class LoadedClasses {
             });
         } catch (IOException e) {
             LOGGER.warn(
-                    "The class archive will be incomplete, because the class loading log cannot be read: {}",
+                    "The class archive that speeds up startup will be incomplete, because the class loading log"
+                            + " cannot be read: {}",
                     NodeFailure.reason(e));
         }
     }

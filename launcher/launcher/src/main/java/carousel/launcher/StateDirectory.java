@@ -118,7 +118,7 @@ final class StateDirectory implements AutoCloseable {
         try {
             Files.writeString(next, content);
         } catch (IOException e) {
-            LOGGER.debug("{} goes to the overflow directory", name, e);
+            LOGGER.debug("Cannot write {} to the state directory; using a temporary directory instead", name, e);
             Files.deleteIfExists(next);
             Files.createSymbolicLink(next, Files.writeString(overflow.path().resolve(name), content));
         }
@@ -192,7 +192,7 @@ final class StateDirectory implements AutoCloseable {
             try {
                 channel.close();
             } catch (IOException e) {
-                throw new AssertionError("closing a file that nothing was written to", e);
+                throw new AssertionError("Cannot close a lock file.", e);
             }
         }
     }

@@ -98,7 +98,8 @@ public final class Administration implements ConfigurationListener {
                     System::currentTimeMillis,
                     STEP_TIMEOUT);
             LOG.info(
-                    "Nodes with the key {} may administer this one; its groups are {}",
+                    "Nodes that have the administration key {} may administer this node. This node's groups for"
+                            + " shared settings are {}",
                     settings.key(),
                     settings.groups());
         } catch (AdministrationException e) {

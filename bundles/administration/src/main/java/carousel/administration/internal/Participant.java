@@ -137,7 +137,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         if (request instanceof Request.End end) {
             return own != null && own.change.revision().millis() == end.revisionMillis() ? end(own) : Reply.DONE;
         } else if (own == null) {
-            throw new AdministrationException("the node was disconnected during the change");
+            throw new AdministrationException("the node was disconnected during the change; run the command again");
         } else if (request instanceof Request.Chunk chunk) {
             own.jar.writeBytes(Wire.array(chunk.bytes()));
         } else if (request instanceof Request.Check) {
@@ -179,7 +179,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
 
     private Reply end(Trial ended) throws InterruptedException {
         if (!catalogue.entries().contains(ended.change)) {
-            LOG.warn("Rolling back the change of {}", ended.change.name());
+            LOG.warn("Rolling back the change of bundle {}, because it was not committed", ended.change.name());
         }
         trial = null;
         applied = List.of();
@@ -245,7 +245,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
             try {
                 store.retain(wanted);
             } catch (AdministrationException e) {
-                LOG.warn("Cannot delete unused jars: {}", e.reason());
+                LOG.warn("Cannot delete the jars of bundles that are no longer deployed: {}", e.reason());
             }
         }
         Map<String, String> missing = new HashMap<>();

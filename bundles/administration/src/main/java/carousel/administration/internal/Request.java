@@ -101,7 +101,8 @@ sealed interface Request {
         return switch (kind) {
             case "begin" -> {
                 if (!(Entry.read(Wire.bytes(bytes)) instanceof Deployed bundle)) {
-                    throw new IllegalArgumentException("a trial must begin with a bundle, not a setting");
+                    throw new IllegalArgumentException("the request to begin a deployment contains a setting,"
+                            + " expected a bundle");
                 }
                 yield new Begin(bundle);
             }

@@ -87,7 +87,8 @@ final class SharedConfigurations implements Configurations {
                 : admin.getConfiguration(pid, ANY_LOCATION);
         Dictionary<String, Object> before = configuration.getProperties();
         if (before != null && before.get(MARK) == null) {
-            throw new AdministrationException("the node's local configuration with this PID takes precedence");
+            throw new AdministrationException("the node's local configuration with this PID takes precedence, so the"
+                    + " shared one is not applied");
         }
         if (properties == null) {
             configuration.delete();

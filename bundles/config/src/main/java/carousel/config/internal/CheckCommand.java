@@ -127,8 +127,9 @@ public final class CheckCommand {
         warnings.addAll(ServiceIds.conflicts(installation, configuration));
         if (missing.usesKnet() && usesDefaultEncryption(configuration.keys())) {
             output.println("note: the file has no crypto_cipher and no crypto_hash, so this node does not encrypt."
-                    + " Corosync releases after " + Release.NEWEST + " encrypt with the same file, and form no ring"
-                    + " with this node. Set both keys, or name the release of the daemons in " + Release.KEY + ".");
+                    + " Corosync releases after " + Release.NEWEST + " encrypt by default, so they cannot form a ring"
+                    + " with this node. Set crypto_cipher and crypto_hash, or put the version of your Corosync"
+                    + " daemons in " + Release.KEY + ".");
         }
         CorosyncConfigurationReader.requireProviders(options.file(), missing.errors());
     }

@@ -87,7 +87,7 @@ public final class UnreadSettings {
                     null, "(&" + MANAGED_SERVICES + "(" + Constants.SERVICE_PID + "=" + escaped + "))");
             return services != null;
         } catch (InvalidSyntaxException e) {
-            throw new AssertionError("the PID is escaped", e);
+            throw new AssertionError("The service filter is invalid although the PID was escaped.", e);
         }
     }
 }

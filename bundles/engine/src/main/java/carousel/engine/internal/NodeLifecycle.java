@@ -215,7 +215,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         CountDownLatch done = new CountDownLatch(1);
         boolean leaves = stop(done::countDown);
         if (leaves) {
-            LoopWait.await(loop, done, "The node did not leave the ring");
+            LoopWait.await(loop, done, "The stopping node could not leave the ring cleanly");
         } else if (stateDirectory != null) {
             environment.writeFlightData(stateDirectory); // the event loop has terminated
         }
@@ -367,7 +367,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     @Override
     public Path stateDirectory() {
-        return Objects.requireNonNull(stateDirectory, "the state directory is set before the node is created");
+        return Objects.requireNonNull(stateDirectory, "The state directory was requested before it was set.");
     }
 
     @Override

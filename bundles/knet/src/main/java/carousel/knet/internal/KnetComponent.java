@@ -167,7 +167,8 @@ public final class KnetComponent implements KnetFactory {
                 }
             });
             if (!loop.await(done)) {
-                LOG.warn("A removed provider may still be in use, because the event loop has stopped or is blocked");
+                LOG.warn("A removed transport, crypto or compression provider may still be in use, because the event"
+                        + " loop has stopped or is blocked");
             }
         } catch (RejectedExecutionException e) {
             LOG.debug("Did not wait for a link manager, because its event loop has stopped", e);

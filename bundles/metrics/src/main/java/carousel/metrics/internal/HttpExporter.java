@@ -55,7 +55,8 @@ final class HttpExporter implements AutoCloseable {
                             port,
                             e.getMessage());
                 } else { // expected on a host that runs ClusterLabs' exporter
-                    LOG.info("Metrics are not served on the former default port {}: {}", port, e.getMessage());
+                    LOG.info("Metrics are not served on the former default port {}: {}. The current port is not"
+                            + " affected.", port, e.getMessage());
                 }
             }
         }

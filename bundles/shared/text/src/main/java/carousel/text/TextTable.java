@@ -21,7 +21,7 @@ public final class TextTable {
     /** Adds a row with a cell for each column. */
     public TextTable row(Object... cells) {
         if (cells.length != rows.get(0).size()) {
-            throw new IllegalArgumentException("a row of " + cells.length + " cells in a table of "
+            throw new IllegalArgumentException("The row has " + cells.length + " cells, but the table has "
                     + rows.get(0).size() + " columns");
         }
         List<String> row = new ArrayList<>(cells.length);

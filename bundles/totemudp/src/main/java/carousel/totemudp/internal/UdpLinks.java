@@ -101,7 +101,7 @@ final class UdpLinks implements Links {
         try {
             sockets = opener.open(this::received);
             if (!problem.isEmpty()) {
-                LOG.info("transport: {} is open now", text(addresses.local()));
+                LOG.info("transport: {} is open now, after earlier attempts failed", text(addresses.local()));
                 problem = "";
             }
         } catch (IOException e) {

@@ -46,7 +46,7 @@ final class DemoActions {
 
     private String cutLink() {
         if (nextLink == DemoRing.LINKS) {
-            return "every link is cut; h heals";
+            return "every link is cut; press h to restore them";
         }
         ring.relay().cutLink(nextLink);
         return "link " + nextLink++ + " is cut between all nodes";

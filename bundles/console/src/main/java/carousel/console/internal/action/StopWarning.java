@@ -73,7 +73,7 @@ final class StopWarning {
         }
         if (essential.stream()
                 .anyMatch(bundle -> InstalledBundle.of(bundle).provides().contains("service mon"))) {
-            warning.add("The watchdog and resource monitoring are affected.");
+            warning.add("This also stops the watchdog service and resource monitoring.");
         }
         if (registers(essential, Sam.class)) {
             warning.add("Supervised applications may be stopped: " + names(applications(services)) + ".");

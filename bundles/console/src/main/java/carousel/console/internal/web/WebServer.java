@@ -57,7 +57,7 @@ public final class WebServer implements AutoCloseable {
         try {
             servers.updated(NAME, FrameworkUtil.asDictionary(properties));
             if (context.getAllServiceReferences(null, OWN_SERVER) == null) {
-                throw new ConsoleException("see the log for the reason.");
+                throw new ConsoleException("its web server did not start; see the log for the reason.");
             }
         } catch (ConfigurationException | InvalidSyntaxException | RuntimeException e) {
             stop();

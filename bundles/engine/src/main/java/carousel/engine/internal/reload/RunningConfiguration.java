@@ -168,7 +168,8 @@ public final class RunningConfiguration {
         CryptoSettings next = change.next().knet().crypto();
         CryptoChange ready = cryptoChange;
         if (ready != null && !Objects.equals(next, ready.next())) {
-            throw new IllegalArgumentException("The previous key change has not finished yet; reload again later");
+            throw new IllegalArgumentException("The previous key change has not finished on all nodes yet; reload"
+                    + " again later");
         }
         if (ready == null) {
             if (!Objects.equals(next, change.running().knet().crypto())) {

@@ -126,7 +126,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
             });
         } catch (RejectedExecutionException e) {
             LOG.debug(
-                    "Not reserving ring sequences after {}, because the node is stopping",
+                    "Not updating the ring id file for ring sequence {}, because the node is stopping",
                     Long.toUnsignedString(ringSequence),
                     e);
             return;
@@ -220,7 +220,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            LOG.warn("{}. The next start will use a higher ring sequence", e.getMessage());
+            LOG.warn("{}. At its next start, the node skips some ring sequence numbers", e.getMessage());
         }
     }
 }

@@ -235,7 +235,7 @@ public final class Synchronisation {
     /** Logs the nodes that the synchronisation is still waiting for (protocol rule S-7). */
     private void warn() {
         LOG.warn(
-                "The synchronisation of ring {} is not complete and still waits for nodes {}: {} {}",
+                "The synchronisation of ring {} is not complete and still waits for nodes {}: phase {} {}",
                 ring,
                 missing(),
                 phase,

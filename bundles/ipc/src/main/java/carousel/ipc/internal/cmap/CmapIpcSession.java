@@ -248,7 +248,7 @@ final class CmapIpcSession implements IpcSession {
         try {
             track.track().close();
         } catch (CorosyncException e) {
-            LOG.debug("The track was already closed: {}", e.getMessage());
+            LOG.debug("The cmap tracker was already closed: {}", e.getMessage());
         }
     }
 }

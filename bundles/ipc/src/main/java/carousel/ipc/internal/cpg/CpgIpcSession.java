@@ -246,7 +246,8 @@ final class CpgIpcSession implements IpcSession {
 
     private void longMessageRevoked() {
         LOG.warn(
-                "Dropped an incomplete message of process {}: it stopped sending fragments, and another client needs the memory.",
+                "Dropped an incomplete message of process {}: the process stopped sending fragments, and another"
+                        + " client needs the memory.",
                 client.processId());
         dropLongMessage();
         longMessageInterrupted = true;

@@ -43,8 +43,9 @@ final class ConnectionDirectory implements AutoCloseable {
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
             if (userId != 0 && !Files.getAttribute(path, "unix:uid").equals(userId)) {
                 LOG.warn(
-                        "A client of user {} will probably fail to connect, because the node cannot give it the connection"
-                                + " files ({}). Run the client as root or as the node's user, or run the node as root.",
+                        "A client of user {} will probably fail to connect, because the node cannot make that user"
+                                + " the owner of the connection's shared memory files ({}). Run the client as root or"
+                                + " as the node's user, or run the node as root.",
                         Integer.toUnsignedString(userId),
                         e.getReason());
             }

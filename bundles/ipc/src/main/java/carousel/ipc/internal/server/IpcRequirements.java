@@ -96,7 +96,8 @@ public final class IpcRequirements {
             }
             return "Netty's native epoll library is not available (" + cause + ").";
         }
-        return loop instanceof NettyEventLoop ? null : "the event loop is not Netty's.";
+        return loop instanceof NettyEventLoop ? null : "the node's event loop is not based on Netty, which the client"
+                + " sockets require.";
     }
 
     /** Allocates and removes the files of one connection. Returns why that failed, or null if it worked. */

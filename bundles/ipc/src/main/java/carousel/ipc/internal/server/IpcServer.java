@@ -326,7 +326,7 @@ public final class IpcServer implements StatisticsSource {
                 loop,
                 channels,
                 new SetupChannel(setup, loop),
-                Objects.requireNonNull(backlog, "sockets open only after the start"),
+                Objects.requireNonNull(backlog, "A client connected before the IPC server had started."),
                 new ConnectionStatistics(prefix, processName(client.processId())),
                 gone);
     }

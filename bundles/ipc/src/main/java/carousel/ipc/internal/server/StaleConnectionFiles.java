@@ -82,7 +82,7 @@ final class StaleConnectionFiles {
         }
         if (removed > 0) {
             LOG.info(
-                    "Removed the files of {} connections that a previous node process left in {}",
+                    "Removed the files of {} client connections that a previous node process left in {}",
                     removed,
                     sharedMemory);
         }

@@ -242,8 +242,9 @@ public final class Compression {
     private void logPostponement(CompressionSettings wanted) {
         if (!isPostponementLogged) {
             LOG.info(
-                    "compress: Sending uncompressed messages until every Corosync peer has sent {} itself,"
-                            + " because that model can crash a daemon that is not configured for it",
+                    "compress: Sending uncompressed messages until every Corosync peer has sent a message compressed"
+                            + " with {}, because such messages can crash a Corosync daemon that is not configured for"
+                            + " that model",
                     wanted.model());
             isPostponementLogged = true;
         }

@@ -46,8 +46,8 @@ public final class CryptoMismatch {
         Host host = unreachableHostAt(source);
         if (host != null && record(host)) {
             logger.warn(
-                    "rx: host: {} seems to encrypt its packets, and this node does not (source address {}){} (Corosync"
-                            + " encrypts by default since the release after 3.1.10)",
+                    "rx: host: {} seems to encrypt its packets, and this node does not (source address {}){}"
+                            + " (Corosync releases after 3.1.10 encrypt by default)",
                     host.id,
                     Link.formatAddress(source),
                     REMEDY);
@@ -90,7 +90,8 @@ public final class CryptoMismatch {
         } else if (host == null && !isListed(source) && takeLine(UNLISTED)) {
             logger.warn(
                     "rx: Cannot decrypt or authenticate packets from {}, which is not in the nodelist: it has a"
-                            + " different key or belongs to another cluster. Add it with this cluster's key, or stop it",
+                            + " different key or belongs to another cluster. Add that node to the nodelist and give"
+                            + " it this cluster's key, or stop it",
                     Link.formatAddress(source));
         }
     }

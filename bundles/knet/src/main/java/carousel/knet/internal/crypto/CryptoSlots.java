@@ -93,7 +93,8 @@ public final class CryptoSlots {
         List<String> messages = new ArrayList<>();
         for (CryptoSlot slot : slots) {
             if (slot != null && !slot.isReady()) {
-                messages.add("crypto: No provider for " + slot.settings() + ": nothing is sent until you install one");
+                messages.add("crypto: No provider for " + slot.settings() + ": nothing is sent until you install a"
+                        + " crypto provider bundle that supports these settings");
             }
         }
         return messages;

@@ -43,7 +43,8 @@ public final class FragmentWriter {
         int length = payload.remaining();
         int count = (length + dataMtuBytes - 1) / dataMtuBytes;
         if (count > Data.MAX_FRAGMENTS) {
-            throw new IllegalStateException("A data MTU of " + dataMtuBytes + " needs " + count
+            throw new IllegalStateException("Cannot send a message: with a data MTU of " + dataMtuBytes + " it"
+                    + " needs " + count
                     + " fragments, but the limit is " + Data.MAX_FRAGMENTS + ". Raise totem.knet_mtu.");
         }
         boolean isEncrypted = crypto.encryptsOutgoing();

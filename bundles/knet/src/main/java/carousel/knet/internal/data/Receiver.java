@@ -319,7 +319,7 @@ public final class Receiver {
             return;
         }
         if (!origin.isCapable() && origin.isResponding(loop.nanoTime())) {
-            drop(DropReason.NOT_ALLOWED, "relayed from a host that does not relay", source);
+            drop(DropReason.NOT_ALLOWED, "it was relayed, but its original sender does not support relaying", source);
             return;
         }
         origin.exitDetector.packetReceived();

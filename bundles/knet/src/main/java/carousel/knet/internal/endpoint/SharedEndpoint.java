@@ -153,7 +153,7 @@ public final class SharedEndpoint implements TransportListener {
         return provider != null
                 ? Optional.empty()
                 : Optional.of("transport: No provider for " + transport + ": links at " + local
-                        + " stay down until you install one");
+                        + " stay down until you install a bundle that provides this transport");
     }
 
     void useKeys(@Nullable LinkKeys newKeys) {
@@ -188,7 +188,7 @@ public final class SharedEndpoint implements TransportListener {
             try {
                 closing.close();
             } catch (RuntimeException e) {
-                LOG.warn("transport: {} failed to close {}", transport, local, e);
+                LOG.warn("transport: The {} transport failed to close its socket at {}", transport, local, e);
             }
         }
     }
@@ -293,7 +293,7 @@ public final class SharedEndpoint implements TransportListener {
                 LOG.warn(
                         "transport: The interface of {} does not exist; its links stay down until it does",
                         local.getHostString());
-                problem = Link.formatAddress(local) + ": waits for its interface";
+                problem = Link.formatAddress(local) + ": its network interface does not exist yet";
             }
             pollTimer.start(POLL_INTERVAL_NANOS);
             return;
@@ -312,7 +312,7 @@ public final class SharedEndpoint implements TransportListener {
             return;
         }
         if (!problem.isEmpty()) {
-            LOG.info("transport: {} is open now", Link.formatAddress(local));
+            LOG.info("transport: {} is open now, after earlier attempts failed", Link.formatAddress(local));
             problem = "";
         }
         if (isLinkLocal()) {
@@ -365,7 +365,7 @@ public final class SharedEndpoint implements TransportListener {
         try {
             closing.close();
         } catch (RuntimeException e) {
-            LOG.warn("transport: {} failed to close {}", transport, link, e);
+            LOG.warn("transport: The {} transport failed to close the link ({})", transport, link, e);
         }
     }
 

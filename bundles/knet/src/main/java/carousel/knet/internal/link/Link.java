@@ -173,7 +173,7 @@ public final class Link {
         } catch (RuntimeException e) {
             // A transport that is being stopped must not prevent sending on the other links.
             if (!reportedUnreachable) {
-                LOG.warn("transport: {} failed to send", this, e);
+                LOG.warn("transport: Cannot send a packet on the link ({})", this, e);
             }
             reportedUnreachable = true;
         }

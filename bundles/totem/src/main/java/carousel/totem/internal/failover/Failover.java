@@ -303,7 +303,7 @@ public final class Failover {
         } else if (!quarantine.isActive() && !lost.allMatch(this::hasExited)) {
             peers.select(lost, id -> !context.members.contains(id)).toList().forEach(readmission::separated);
             String cause = silent.isEmpty()
-                    ? "they formed a ring without it, for example because it was paused"
+                    ? "they formed a ring without this node, for example because it was paused"
                     : "node " + Integer.toUnsignedString(silent.get(0)) + " has not responded for "
                             + silence(silent.get(0));
             faults.add(context.nodeId, Kind.ISOLATED, "was separated from " + FaultLog.nodes(lost) + ": " + cause);

@@ -83,7 +83,7 @@ final class Quarantine {
         } else if (holdDown.remainingSeconds() == 0) {
             release("its links have been healthy for " + FaultLog.seconds(holdDown.durationNanos()));
         } else if (nowNanos - dispensableAtNanos >= graceNanos) {
-            release("no quorate ring is reachable without it");
+            release("the reachable nodes need its vote for quorum");
         }
     }
 

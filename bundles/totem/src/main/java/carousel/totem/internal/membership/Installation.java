@@ -104,7 +104,8 @@ public final class Installation {
         for (int seq = recovered.lastReleased(); seq != recovered.aru(); seq++) {
             Frame outer = recovered.get(seq + 1);
             if (outer == null) {
-                throw new IllegalStateException("recovered message " + (seq + 1) + " is gone: " + recovered);
+                throw new IllegalStateException("Cannot install the new ring: recovered message " + (seq + 1) + " is"
+                        + " missing from the message window: " + recovered);
             }
             int at = outer.start + Mcast.LENGTH;
             int length = outer.length - Mcast.LENGTH;

@@ -45,7 +45,7 @@ public enum FrameSize {
                 return size;
             }
         }
-        throw new IllegalStateException("a datagram of " + length + " bytes was accepted");
+        throw new IllegalStateException("An accepted datagram of " + length + " bytes exceeds the largest frame size");
     }
 
     /** Returns the smallest size that fits the given number of parts and their total length. */
@@ -55,6 +55,6 @@ public enum FrameSize {
                 return size;
             }
         }
-        throw new IllegalStateException(parts + " parts with " + dataBytes + " bytes were packed");
+        throw new IllegalStateException(parts + " parts with " + dataBytes + " bytes exceed the largest frame size");
     }
 }

@@ -188,7 +188,7 @@ final class MapMessages {
 
     private static String text(ByteBuffer bytes, int length, int maxBytes) {
         if (length < 0 || length > maxBytes) {
-            throw new IllegalArgumentException(length + " bytes of text, expected 0 to " + maxBytes);
+            throw new IllegalArgumentException("A key or value has " + length + " bytes, expected 0 to " + maxBytes);
         }
         byte[] text = new byte[length];
         bytes.get(text);

@@ -235,9 +235,10 @@ final class CfgService implements ClusterService {
     private void reloaded(ServiceContext ring, int sender) {
         LOG.info(Priority.NOTICE, "Config reload requested by node {}", Integer.toUnsignedString(sender));
         if (current != null) {
-            LOG.info("The reload waits until the host names of the previous reload are resolved");
+            LOG.info("This reload is delayed, because an earlier reload is still resolving host names");
         } else if (cryptoPhases.isBusy() || !pending.isEmpty()) {
-            LOG.info("The reload waits until all nodes use the key of the previous reload");
+            LOG.info("This reload is delayed, because an earlier reload changed the encryption settings and not all"
+                    + " nodes have switched yet");
         }
         pending.add(Reload.of(ring.control(), sender));
         reloadNext();

@@ -126,11 +126,11 @@ final class Sources {
     private static CompletableFuture<Map<String, CmapValue>> read(StatisticsSource source) {
         try {
             return source.read().toCompletableFuture().exceptionally(failure -> {
-                LOG.debug("The counters {} cannot be read", source.prefix(), failure);
+                LOG.debug("Cannot read the statistics with the prefix {}", source.prefix(), failure);
                 return Map.of();
             });
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("The counters {} cannot be read", source.prefix(), e);
+            LOG.error("Cannot read the statistics with the prefix {}", source.prefix(), e);
             return CompletableFuture.completedFuture(Map.of());
         }
     }

@@ -213,7 +213,8 @@ final class CpgMessages {
         }
         int announced = totalLength(message);
         if (announced != data) {
-            return "message length " + Integer.toUnsignedString(announced) + " but " + data + " bytes";
+            return "message length " + Integer.toUnsignedString(announced) + " in the header, but " + data + " bytes"
+                    + " of data";
         }
         return nameError(message);
     }
@@ -232,7 +233,8 @@ final class CpgMessages {
     private static @Nullable String joinListError(ByteBuffer message) {
         int entries = message.remaining() - JOINLIST_ENTRIES;
         if (entries < 0 || entries % JOINLIST_ENTRY != 0) {
-            return "length " + message.remaining() + " is not " + JOINLIST_ENTRIES + " plus entries of "
+            return "length " + message.remaining() + " is not a header of " + JOINLIST_ENTRIES + " bytes plus a"
+                    + " multiple of "
                     + JOINLIST_ENTRY;
         }
         for (int at = message.position() + JOINLIST_ENTRIES; at < message.limit(); at += JOINLIST_ENTRY) {
@@ -251,8 +253,8 @@ final class CpgMessages {
         }
         int at = message.position();
         if (message.getInt(at + FRAGMENT_LENGTH) != length - PARTIAL_HEADER) {
-            return "fragment length " + Integer.toUnsignedString(message.getInt(at + FRAGMENT_LENGTH)) + " but "
-                    + (length - PARTIAL_HEADER) + " bytes";
+            return "fragment length " + Integer.toUnsignedString(message.getInt(at + FRAGMENT_LENGTH)) + " in the"
+                    + " header, but " + (length - PARTIAL_HEADER) + " bytes of data";
         }
         if (message.getInt(at + MESSAGE_LENGTH) < 0) {
             return "message length " + Integer.toUnsignedString(message.getInt(at + MESSAGE_LENGTH));

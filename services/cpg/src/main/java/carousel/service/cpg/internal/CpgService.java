@@ -113,7 +113,8 @@ final class CpgService implements ClusterService {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
                     "An InternalGroupListener cannot join group " + name
-                            + ": it needs an internal group and no given process id. Use a GroupListener.");
+                            + ": it can join only internal groups, and must not specify a process id. Use a"
+                            + " GroupListener.");
         }
         int processId = request.processId() == 0 ? freeProcessId(name, isService) : request.processId();
         if (isInternal && !isService && Participants.isServiceProcessId(processId)) {

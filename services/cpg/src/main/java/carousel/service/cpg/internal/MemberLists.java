@@ -49,7 +49,8 @@ final class MemberLists {
     static @Nullable String validate(ByteBuffer list) {
         int entryBytes = list.remaining() - ENTRIES;
         return entryBytes < 0 || entryBytes % ENTRY_BYTES != 0
-                ? "length " + list.remaining() + " is not " + ENTRIES + " plus entries of " + ENTRY_BYTES
+                ? "length " + list.remaining() + " is not a header of " + ENTRIES + " bytes plus a multiple of "
+                        + ENTRY_BYTES
                 : CpgMessages.nameError(list);
     }
 

@@ -67,7 +67,8 @@ final class WatchdogDevice {
             LOG.error(
                     Priority.ALERT,
                     "The previous process of this node did not stop cleanly and left the watchdog armed, so this"
-                            + " machine is about to be reset. If it still runs in {} s, the node opens {} again.",
+                            + " machine is about to be reset. If the machine is still running in {} s, the node opens"
+                            + " {} again.",
                     delaySeconds,
                     path);
             onLoop(() -> delayedOpen.start(TimeUnit.SECONDS.toNanos(delaySeconds)));

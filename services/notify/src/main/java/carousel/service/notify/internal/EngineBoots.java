@@ -55,7 +55,7 @@ final class EngineBoots implements IntSupplier {
             return 0;
         } catch (IOException | NumberFormatException e) {
             LOG.warn(
-                    "Cannot read a number from {}: {}. The SNMP boot counter is taken from the clock.",
+                    "Cannot read the SNMP boot counter from {}: {}. It is derived from the clock instead.",
                     file,
                     FileErrors.reason(e));
             return 0;

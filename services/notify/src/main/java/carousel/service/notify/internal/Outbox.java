@@ -105,8 +105,9 @@ final class Outbox implements AutoCloseable {
         backlog.removeIf(entry -> entry.notification.event() instanceof ClusterEvent.Application queued
                 && queued.program().equals(program));
         log.warn(
-                "{} connects faster than {} accepts the events, perhaps because the receiver runs it. Its events are"
-                        + " dropped for {} s. Leave \"application\" out of the receiver's events if it does not"
+                "The client {} connects to the node faster than {} accepts the resulting events, perhaps because the"
+                        + " receiver runs that client. The client's events are dropped for {} s. Leave"
+                        + " \"application\" out of the receiver's events if it does not"
                         + " need them.",
                 program,
                 name,
@@ -120,7 +121,8 @@ final class Outbox implements AutoCloseable {
                 && queued.program().equals(program));
         if (!isFeedbackLogged) {
             isFeedbackLogged = true;
-            log.info("{} runs {} when it handles an event. It is not notified of those connections.", name, program);
+            log.info("{} runs {} when it handles an event. To avoid a loop, the receiver is not notified when that"
+                    + " client connects to the node.", name, program);
         }
     }
 

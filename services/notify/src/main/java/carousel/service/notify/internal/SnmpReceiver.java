@@ -53,10 +53,11 @@ final class SnmpReceiver implements Receiver {
     private static final int MAX_TEXT_BYTES = 27;
 
     private static final Map<OID, String> REPORTS = Map.of(
-            SnmpConstants.usmStatsUnknownUserNames, "it does not know snmp.user under its own engine id",
+            SnmpConstants.usmStatsUnknownUserNames, "it does not know snmp.user under the manager's engine id",
             SnmpConstants.usmStatsWrongDigests, "snmp.authentication is wrong",
             SnmpConstants.usmStatsDecryptionErrors, "snmp.privacy is wrong",
-            SnmpConstants.usmStatsUnsupportedSecLevels, "the user has no authentication or privacy there");
+            SnmpConstants.usmStatsUnsupportedSecLevels, "the manager has no authentication or privacy settings for"
+                    + " snmp.user");
 
     private final NotifySettings.Manager manager;
     private final NotifySettings.Snmp settings;

@@ -301,7 +301,8 @@ final class Supervisor implements ChildAcceptor {
             application.resume(handover.snapshot());
         } catch (IllegalArgumentException e) {
             LOG.warn(
-                    "Cannot take over application {} from the previous supervisor, so it is killed: {}.",
+                    "Cannot take over application {} after the restart of the sam service, so the application is"
+                            + " killed: {}.",
                     name,
                     e.getMessage());
         }

@@ -137,7 +137,7 @@ final class CallFields {
         try {
             return InetAddress.getByAddress(bytes);
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("an address of " + bytes.length + " bytes", e);
+            throw new IllegalArgumentException("an address has " + bytes.length + " bytes, expected 4 or 16", e);
         }
     }
 

@@ -114,7 +114,8 @@ public final class LinkCredentials {
         if (current == null) {
             LOG.error(
                     "{}: {} Correct this and reload the configuration.",
-                    role == LinkSecurity.Role.PARENT ? "This node cannot be a parent" : "No parent can connect",
+                    role == LinkSecurity.Role.PARENT ? "This node cannot be a parent of satellites" : "No parent can"
+                            + " connect to this satellite",
                     problem);
             listener.missing();
         } else {

@@ -228,7 +228,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         try {
             current.received(packet);
         } catch (RuntimeException e) {
-            LOG.error("A packet from {} could not be handled.", peer, e);
+            LOG.error("transport: Dropped a packet from {}, because processing it failed unexpectedly.", peer, e);
         }
     }
 

@@ -36,7 +36,8 @@ final class DatagramReceiver extends ChannelInboundHandlerAdapter {
                 listener.received(buffer.view(content), datagram.sender());
             }
         } catch (RuntimeException e) {
-            LOGGER.error("A packet from {} could not be handled.", datagram.sender(), e);
+            LOGGER.error("transport: Dropped a packet from {}, because processing it failed unexpectedly.",
+                    datagram.sender(), e);
         } finally {
             datagram.release();
         }

@@ -333,7 +333,8 @@ final class DatagramSender {
     private void logLosses() {
         if (lossLog.tryAcquire(loop.nanoTime())) {
             LOGGER.warn(
-                    "Outgoing packets lost at {} so far: {} dropped by a full queue, {} rejected by the " + "kernel.",
+                    "Outgoing packets lost on the local socket {} so far: {} dropped by a full queue, {} rejected by"
+                            + " the " + "kernel.",
                     channel.localAddress(),
                     droppedPackets,
                     failedPackets);

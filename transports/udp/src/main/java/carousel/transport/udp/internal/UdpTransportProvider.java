@@ -134,7 +134,7 @@ public final class UdpTransportProvider implements TransportProvider {
     private synchronized void logServiceAvailable() {
         if (isAbsenceLogged) {
             isAbsenceLogged = false;
-            LOGGER.info("transport: ICMP errors are read from now on");
+            LOGGER.info("transport: ICMP errors are read from now on, because the bundle carousel.native is available");
         }
     }
 

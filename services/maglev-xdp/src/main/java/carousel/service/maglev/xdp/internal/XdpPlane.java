@@ -129,7 +129,8 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
                 : new Attachments(maps == null ? null : pinDirectory, vethPeersReady);
         try {
             if (!next.install(state)) {
-                throw new IllegalStateException("The state does not fit into the program that was sized for it.");
+                throw new IllegalStateException("The forwarding state does not fit into the XDP program's tables,"
+                        + " although they were sized for it.");
             }
             if (!sharesPinDirectory) {
                 detachAndUnpin(pinDirectory, maps); // two programs cannot share an interface

@@ -138,7 +138,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         try {
             return new Agreement(written, loop::nanoTime, this::send, this);
         } catch (InvalidConfigurationException impossible) {
-            throw new IllegalStateException("An empty configuration must be valid.", impossible);
+            throw new IllegalStateException("The empty maglev configuration was unexpectedly rejected.", impossible);
         }
     }
 

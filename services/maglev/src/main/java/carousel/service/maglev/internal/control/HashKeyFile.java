@@ -58,12 +58,14 @@ final class HashKeyFile {
                 return key;
             }
             LOG.warn(
-                    "{} does not contain 32 hexadecimal digits. A new hash key will be generated, so flows may move.",
+                    "{} does not contain 32 hexadecimal digits. A new hash key will be generated, so existing"
+                            + " connections may move to other backends.",
                     file);
         } catch (NoSuchFileException e) {
             LOG.debug("{} does not exist yet", file);
         } catch (IOException e) {
-            LOG.warn("{} cannot be read, so flows may move: {}", file, FileErrors.reason(e));
+            LOG.warn("The hash key file {} cannot be read, so existing connections may move to other backends: {}",
+                    file, FileErrors.reason(e));
         }
         return null;
     }
@@ -77,7 +79,8 @@ final class HashKeyFile {
             Files.writeString(newFile, key + "\n");
             Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            LOG.warn("{} cannot be written, so flows may move when this node restarts: {}", file, FileErrors.reason(e));
+            LOG.warn("The hash key file {} cannot be written, so existing connections may move to other backends when"
+                    + " this node restarts: {}", file, FileErrors.reason(e));
         }
     }
 }

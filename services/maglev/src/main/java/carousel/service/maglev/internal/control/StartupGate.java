@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class StartupGate {
     /** The status message shown while the node waits for quorum before it updates the data planes. */
     static final String WAITING =
-            "Waiting up to 10 s for quorum. Until then, persistent data planes keep the state from before this node started.";
+            "Waiting up to 10 s for quorum. Until then, persistent data planes keep forwarding with the tables from"
+                    + " the node's previous run.";
 
     private static final long QUORUM_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 

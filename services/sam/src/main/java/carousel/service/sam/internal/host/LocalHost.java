@@ -115,8 +115,8 @@ public final class LocalHost implements Host {
     @Override
     public @Nullable String problem(Application application) {
         if (!isEncodable(application, PROCESS_ENCODING)) {
-            return "its settings have characters that the node's encoding " + PROCESS_ENCODING
-                    + " lacks; start the node with LC_ALL=C.UTF-8";
+            return "its settings contain characters that the node's encoding " + PROCESS_ENCODING + " cannot"
+                    + " represent; start the node with LC_ALL=C.UTF-8";
         }
         Path workingDirectory = application.workingDirectory();
         if (workingDirectory != null && !Files.isDirectory(workingDirectory)) {

@@ -58,7 +58,7 @@ public final class ChildServer implements AutoCloseable {
                 new ChildConnection(channel, loop, children);
             }
         } catch (IOException e) {
-            LOG.warn("An application cannot connect: {}", e.getMessage());
+            LOG.warn("A supervised application cannot connect to the node: {}", e.getMessage());
         }
     }
 

@@ -131,7 +131,8 @@ final class SatelliteRights {
 
     private void checkWrite(String key) {
         if (startsWithAny(key, LOCAL_ONLY) || (key.startsWith("logging.") && key.endsWith("logfile"))) {
-            throw denial("write", key, "keys for programs, files and recovery actions are set only on the node itself");
+            throw denial("write", key, "keys that name programs, files or recovery actions cannot be set from a"
+                    + " satellite");
         }
         if (isWithheld(key)) {
             throw denial("write", key, "secrets require the cluster key");

@@ -81,7 +81,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
                 Dialler dialler = diallerFactory.create(present.loop(), this);
                 parent = new Connections(present, cpg, relay, dialler, services, settings.satellites());
             } catch (IOException e) {
-                LOG.error("This node cannot be a parent: {}", e.getMessage());
+                LOG.error("This node cannot be a parent of satellites: {}", e.getMessage());
                 return;
             }
             parent.ringFormed(ring, members);
