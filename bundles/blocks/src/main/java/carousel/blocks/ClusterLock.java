@@ -115,7 +115,8 @@ public final class ClusterLock implements AutoCloseable {
     ClusterLock(Function<StateMachine, ReplicatedState> stateFactory, Executor completionExecutor) {
         this.completionExecutor = completionExecutor;
         table = new LockTable(new Watcher());
-        synchronized (this) { // The monitor blocks callbacks to the Watcher until state is assigned.
+        // Holding the monitor delays callbacks to the Watcher until the field "state" is assigned.
+        synchronized (this) {
             state = stateFactory.apply(table);
         }
         failRequestsOnClose();
@@ -180,7 +181,10 @@ public final class ClusterLock implements AutoCloseable {
         }
     }
 
-    /** Removes a lock request from the queue and retries until that succeeds, or it would block other members. */
+    /**
+     * Removes a lock request from the replicated queue. Retries until that succeeds, because a request that stayed in
+     * the queue would block the other members.
+     */
     private void release(long ticket) {
         synchronized (this) {
             if (!releasing.add(ticket)) {

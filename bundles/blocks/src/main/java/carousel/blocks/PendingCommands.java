@@ -65,7 +65,10 @@ final class PendingCommands {
         }
     }
 
-    /** Resends the commands in flight, whose outcome is unknown after a state exchange. Receivers skip duplicates. */
+    /**
+     * Resends the commands in flight, because after the members have exchanged their state it is unknown whether these
+     * commands were applied. Receivers skip duplicates.
+     */
     void resend(BiConsumer<Long, ByteBuffer> sender) {
         sent.forEach((number, pending) -> sender.accept(number, pending.bytes));
     }
@@ -78,7 +81,10 @@ final class PendingCommands {
         }
     }
 
-    /** Fails a command for which the state machine threw an exception. It throws on all members alike. */
+    /**
+     * Fails a command for which the state machine threw an exception. The command fails on every member, because the
+     * state machine is deterministic.
+     */
     void failed(long number, RuntimeException failure) {
         PendingCommand pending = sent.remove(number);
         if (pending != null) {
@@ -92,7 +98,8 @@ final class PendingCommands {
         Map<Long, PendingCommand> applied = sent.headMap(number, true);
         List<PendingCommand> done = List.copyOf(applied.values());
         applied.clear();
-        sent.values().forEach(pending -> pending.response = null); // The majority did not apply these.
+        // The majority has not applied the remaining commands, so discard their local results.
+        sent.values().forEach(pending -> pending.response = null);
         for (PendingCommand pending : done) {
             byte[] response = pending.response;
             if (response == null) {

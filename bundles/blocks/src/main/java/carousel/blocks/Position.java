@@ -3,12 +3,12 @@ package carousel.blocks;
 import java.util.Comparator;
 
 /**
- * The version of a member's state. Equal positions mean equal states, provided that all members use the same group
- * size.
+ * The version of a member's replicated state. Equal positions mean equal states, provided that all members are
+ * configured with the same group size.
  *
  * @param epoch the sequence number of the last ring in which a majority agreed on the state, or 0 if the member has no
  *     state yet. Any two majorities share a member, so the later of two such rings has the higher number
- * @param stamp the stamp of the last change
+ * @param stamp the sequence number of the last change to the state
  */
 record Position(long epoch, long stamp) implements Comparable<Position> {
     static final Position NONE = new Position(0, 0);
@@ -43,8 +43,9 @@ record Position(long epoch, long stamp) implements Comparable<Position> {
     }
 
     /**
-     * Returns the first state version when no member has any state. Former members may have numbered changes in this
-     * same ring, so the numbering starts at the clock. This assumes at most one earlier change per millisecond.
+     * Returns the first state version when no member has any state. Former members may already have used change numbers
+     * in this ring, so the numbering starts at the current time in milliseconds. That avoids their numbers if they made
+     * at most one change per millisecond.
      */
     static Position initial(long ring, long clockMillis) {
         return new Position(ring, base(ring) + Math.max(0, clockMillis - CLOCK_ORIGIN_MILLIS));

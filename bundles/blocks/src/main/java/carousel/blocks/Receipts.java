@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tracks the last command that each node has received. Once a majority has a command, every later majority includes a
- * node that received it.
+ * Tracks the last command that each node has received. A command that a majority has received cannot be lost in a
+ * partition, because every later majority includes a node that has it.
  */
 final class Receipts {
     private final int majority;

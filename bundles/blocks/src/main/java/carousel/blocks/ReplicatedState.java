@@ -87,7 +87,10 @@ public final class ReplicatedState implements AutoCloseable {
     private boolean available;
     private CompletableFuture<Void> ready = new CompletableFuture<>();
 
-    /** The stamp in this member's last delivered acknowledgement. All members of the ring have the log up to it. */
+    /**
+     * The stamp (sequence number) in this member's last acknowledgement that the ring has delivered. All members of the
+     * ring have received the commands up to that stamp.
+     */
     private long ownReceipt;
 
     private boolean receiptInFlight;
@@ -264,7 +267,8 @@ public final class ReplicatedState implements AutoCloseable {
         closeLog();
         exchange = StateExchange.notStarted();
         if (!members.contains(session.self())) {
-            receiptInFlight = false; // The node has stopped. This member rejoins when the node restarts.
+            // This member is out of the group because its node has stopped. It rejoins after the restart.
+            receiptInFlight = false;
         } else if (members.get(0).equals(session.self())) {
             send(new StateMessage.Begin(++lastExchange));
         }
@@ -331,8 +335,9 @@ public final class ReplicatedState implements AutoCloseable {
                 .next();
         makeAvailable(true);
         machine.membersChanged(members, position.stamp());
-        // If all members that applied this member's last commands are gone, the others would wait forever for those
-        // command numbers. So take a new sender identity and restart the numbering.
+        // The agreed state can lack this member's last completed commands, if all members that applied them are gone.
+        // The others would then wait forever for those command numbers, so take a new sender identity and restart the
+        // numbering.
         if (ownApplied() < pendingCommands.lastCompleted()) {
             sinceMillis = Math.max(sinceMillis + 1, clockMillis.getAsLong());
             pendingCommands.renumber();

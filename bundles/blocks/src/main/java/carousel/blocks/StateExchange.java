@@ -44,7 +44,7 @@ record StateExchange(@Nullable GroupMember initiator, long number, Map<GroupMemb
         return reports.values().stream().allMatch(report -> report.position().equals(newest));
     }
 
-    /** Returns whether this member must send the state, because it is the lowest member with the newest version. */
+    /** Returns whether this member must send the state: of the members with the newest version, the first does. */
     boolean isStateSender(GroupMember self, List<GroupMember> members) {
         Position newest = newest();
         return members.stream()

@@ -8,8 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between the members of a {@link ReplicatedState}: one byte for the kind, then the fields, big-endian. The
- * nested records are implicitly public, so the API check does not allow renaming them or their components.
+ * A message between the members of a {@link ReplicatedState}: one byte for the kind, then the fields, big-endian.
+ *
+ * <p>Do not rename the nested records or their components. They are implicitly public, so the build's API compatibility
+ * check would fail.
  */
 sealed interface StateMessage {
     /** The size of the header that precedes a command. */
@@ -35,14 +37,15 @@ sealed interface StateMessage {
      * Reports the version (position) of the sender's state.
      *
      * @param beginner the member that started the state exchange
-     * @param clockMillis the sender's clock, from which changes are numbered if no member has any state
+     * @param clockMillis the sender's wall-clock time. If no member has a state yet, the first change number is derived
+     *     from the members' clocks
      */
     record Have(GroupMember beginner, long number, Position position, long clockMillis) implements StateMessage {}
 
     /**
-     * Transfers the newest state.
+     * Transfers the newest state to the members that lack it.
      *
-     * @param applied the number of each author's last applied command
+     * @param applied for each sender of commands (author), the number of its last applied command
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     record State(GroupMember beginner, long number, Position position, Map<Author, Long> applied, byte[] bytes)
@@ -51,8 +54,9 @@ sealed interface StateMessage {
     /**
      * A command for the state machine.
      *
-     * @param sinceMillis identifies the author, together with the sender
-     * @param number the author's sequence number, consecutive from 1
+     * @param sinceMillis the sender's start time, which distinguishes it from an earlier process with the same member
+     *     id
+     * @param number the sender's sequence number for this command, consecutive from 1
      */
     record Command(long sinceMillis, long number, ByteBuffer bytes) implements StateMessage {}
 

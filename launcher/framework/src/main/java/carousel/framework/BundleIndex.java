@@ -153,7 +153,10 @@ public final class BundleIndex {
         index.getEntries().put(symbolicName, kept);
     }
 
-    /** Returns a class whose presence identifies the bundle. Skips module-info and the like, which other jars have. */
+    /**
+     * Returns a class whose presence identifies the bundle. Skips classes such as module-info that also occur in other
+     * jars.
+     */
     private static String marker(JarFile jar) throws IOException {
         return jar.stream()
                 .map(JarEntry::getName)

@@ -197,7 +197,10 @@ public final class NodeFramework {
         }
     }
 
-    /** Finds out why the node exited by rereading its configuration, because the node only logs such errors. */
+    /**
+     * Determines why the node exited by reading its configuration again. The node logs configuration errors but does
+     * not pass them to this class.
+     */
     private void findFailureReason() {
         ConfigurationReader reader = new NodeServices(this::context).find(ConfigurationReader.class);
         if (reader == null) {

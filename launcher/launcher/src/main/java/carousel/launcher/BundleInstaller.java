@@ -95,9 +95,7 @@ final class BundleInstaller {
         }
     }
 
-    /**
-     * Skips the bundles that depend on missing ones. A single warning suffices, because the cause is already logged.
-     */
+    /** Removes from the list the bundles that depend on missing ones, and logs one warning for all of them. */
     private static void skipUnresolved(List<Bundle> bundles) {
         List<String> names = new ArrayList<>();
         bundles.removeIf(bundle -> {

@@ -39,8 +39,8 @@ final class LoadAwareClock implements LongSupplier {
     }
 
     /**
-     * Returns the time. Call this about once per second while waiting, because the current thread states decide whether
-     * the whole interval since the previous call counts as busy.
+     * Returns this clock's time in nanoseconds. Call this about once per second while waiting, because each call
+     * samples the thread states only once and applies the result to the whole interval since the previous call.
      */
     @Override
     public synchronized long getAsLong() {

@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A private directory, normally in memory, for files that a full state directory cannot take. It holds only files that
- * are written again at each start. It is created at its first use. Thread-safe.
+ * A private directory, normally in memory, for the files that do not fit into the state directory when its disk is
+ * full. It holds only files that are written again at each start, and is created on first use. Thread-safe.
  *
- * <p>The link {@code overflow} in the state directory points to it, so that the next start can remove what a killed
- * node has left. A short symbolic link needs no free block.
+ * <p>The symbolic link {@code overflow} in the state directory points to it, so that the next start can remove the
+ * files of a killed node. The link can be created on a full disk, because a short link needs no data block.
  */
 final class OverflowDirectory {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");

@@ -73,7 +73,10 @@ final class SettingsFiles {
         }
     }
 
-    /** Resolves a {@code ${name}} reference. The node's own stay unexpanded, to compare with earlier defaults. */
+    /**
+     * Resolves a {@code ${name}} reference to a system property. References such as {@code ${carousel.home}} stay
+     * unexpanded, so that the user's values can be compared with the defaults of earlier releases.
+     */
     private static @Nullable String property(String name) {
         return name.matches("carousel\\.(home|etc|deploy|state|conf|node)")
                 ? "${" + name + "}"

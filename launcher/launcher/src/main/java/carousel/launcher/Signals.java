@@ -7,8 +7,8 @@ import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
 /**
- * Handles the signals that operators send to a node (config 3). Unlike in Corosync, SIGQUIT is not handled: the JVM
- * reserves it for printing a thread dump.
+ * Handles the signals that operators send to a node (config reference 3). Unlike in Corosync, SIGQUIT is not handled:
+ * the JVM reserves it for printing a thread dump.
  */
 final class Signals {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");

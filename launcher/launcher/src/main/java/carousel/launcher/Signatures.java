@@ -176,7 +176,7 @@ final class Signatures {
             certificate.verify(by.getPublicKey());
             return true;
         } catch (GeneralSecurityException e) {
-            return false; // A different authority with the same name.
+            return false; // The authority has the issuer's name but did not sign this certificate.
         }
     }
 

@@ -32,10 +32,13 @@ import org.slf4j.LoggerFactory;
 final class StandaloneFramework {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
-    /** How long a requested exit waits for the bundles before it calls System.exit, which has its own timeout. */
+    /**
+     * How long to wait for the bundles to stop before calling System.exit. The shutdown hook then waits again, with its
+     * own timeout.
+     */
     private static final long EXIT_TIMEOUT_MILLIS = 2_000;
 
-    /** The interval at which the clock is read while waiting. */
+    /** How often the timeout is checked while waiting for the framework to stop. */
     private static final long POLL_MILLIS = 500;
 
     private final Framework framework;
@@ -236,8 +239,8 @@ final class StandaloneFramework {
     }
 
     /**
-     * Starts the JVM's shutdown if the bundles do not stop, because the failure that caused the exit may also block
-     * them. The shutdown hook then applies the same timeout as after a signal.
+     * Calls System.exit if the bundles do not stop in time. The failure that made the node exit may also prevent them
+     * from stopping. The shutdown hook then waits for them with the same timeout as after SIGTERM.
      */
     private void exitIfStopTimesOut() {
         try {

@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
 final class StateDirectory implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
-    /** With less free space, the bundle cache (a few MiB) goes elsewhere, to leave space for logs and crash dumps. */
+    /**
+     * If the state directory has less free space than this, the bundle cache (a few MiB) is stored elsewhere, to leave
+     * space for logs and crash dumps.
+     */
     private static final long MIN_FREE_BYTES = 16 << 20;
 
     /** The size of the test file that detects a full disk. It exceeds what one bundle takes in the bundle cache. */

@@ -73,7 +73,8 @@ final class StateMigration {
         }
         Path target = to.resolve(name);
         long current = number(read(target, lengthBytes));
-        // Keep newer expected votes, which the administrator may have lowered. Corosync's initial 0 does not count.
+        // Keep the target's expected votes if its file is newer, because the administrator may have lowered them. A
+        // value of 0 is only Corosync's placeholder and is always replaced.
         boolean isSuperseded = name.equals(EXPECTED_VOTES)
                 && current > 0
                 && Files.getLastModifiedTime(target).compareTo(Files.getLastModifiedTime(source)) > 0;

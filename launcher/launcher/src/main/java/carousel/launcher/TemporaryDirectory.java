@@ -17,14 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the directory into which libraries unpack their native code. It must be writable, have free space and allow
- * execution, and on a hardened host {@code /tmp} does not.
+ * Chooses the directory into which libraries unpack their native code. The directory must be writable, have free space
+ * and allow execution. On a hardened host, {@code /tmp} often forbids execution.
  */
 final class TemporaryDirectory {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String PROPERTY = "java.io.tmpdir";
 
-    /** Set for each library, because newer JDKs ignore changes of java.io.tmpdir and JNA prefers the home directory. */
+    /**
+     * The libraries' own properties for their temporary directory. Setting java.io.tmpdir is not enough: newer JDKs
+     * ignore changes to it, and JNA prefers the home directory.
+     */
     private static final List<String> LIBRARY_PROPERTIES =
             List.of("jna.tmpdir", "io.netty.native.workdir", "ZstdTempFolder");
 

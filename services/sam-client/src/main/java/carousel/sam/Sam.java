@@ -97,14 +97,14 @@ public final class Sam implements AutoCloseable {
         return supervisor.isQuorate();
     }
 
-    /** Returns a copy of the data last stored by this or an earlier instance, or an empty array if there is none. */
+    /** Returns a copy of the data that this or an earlier run of the application last stored; empty if none. */
     public byte[] data() {
         return supervisor.data();
     }
 
     /**
-     * Stores data for this and later instances, replacing the previous data. Blocks until the supervisor has received
-     * it. The data is kept in the node's memory and is lost when the node stops.
+     * Stores data that survives restarts of the application, replacing the previous data. Blocks until the supervisor
+     * has received it. The data is kept in the node's memory and is lost when the node stops.
      *
      * @throws SamException TOO_BIG for more than {@value #MAX_DATA_BYTES} bytes; BAD_HANDLE after {@link #close}
      */

@@ -213,7 +213,7 @@ final class SupervisorLink implements Runnable {
         try {
             submitAndWait(Frame.of(Kind.START));
         } catch (InterruptedException e) {
-            submit(Frame.of(Kind.STOP)); // undo the start, because no heartbeats would follow
+            submit(Frame.of(Kind.STOP)); // cancel the start request, because no heartbeats would follow it
             throw e;
         }
     }

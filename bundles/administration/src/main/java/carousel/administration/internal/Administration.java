@@ -136,7 +136,10 @@ public final class Administration implements ConfigurationListener {
         }
     }
 
-    /** Retries failed bundles, because a local bundle may have provided a dependency or caused a conflict. */
+    /**
+     * Retries the deployed bundles that failed to start whenever a local bundle is started or uninstalled, because that
+     * may supply a missing dependency or remove a conflict.
+     */
     private void bundleChanged(BundleEvent event) {
         if ((event.getType() == BundleEvent.STARTED || event.getType() == BundleEvent.UNINSTALLED)
                 && !FrameworkBundles.isDeployed(event.getBundle())) {

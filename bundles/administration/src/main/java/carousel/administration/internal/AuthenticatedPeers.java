@@ -109,7 +109,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         return List.copyOf(lastStamps.keySet());
     }
 
-    /** Returns this node's group member, or null until it has authenticated itself in the group. */
+    /** Returns this node's identity in the administration group, or null until this node has authenticated there. */
     synchronized @Nullable GroupMember self() {
         return session != null && lastStamps.containsKey(session.self()) ? session.self() : null;
     }

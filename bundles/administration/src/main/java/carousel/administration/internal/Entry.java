@@ -6,8 +6,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry of the catalogue. A removal leaves a tombstone entry; otherwise a node that was offline would restore the
- * item.
+ * A deployed bundle or shared setting in the cluster-wide catalogue. Removing one leaves a tombstone entry; otherwise a
+ * node that was offline during the removal would bring it back.
  */
 sealed interface Entry {
     /** Returns the entry's key. Among entries with the same subject, the latest revision wins. */

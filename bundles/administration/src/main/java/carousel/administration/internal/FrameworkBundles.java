@@ -109,7 +109,10 @@ final class FrameworkBundles implements Bundles {
                 .toList();
     }
 
-    /** Checks a bundle before every installation, because a node that was offline could not veto its deployment. */
+    /**
+     * Checks a bundle before it is installed. The check during deployment is not enough, because this node may have
+     * been offline then.
+     */
     private void admit(Deployed bundle) throws AdministrationException {
         if (!store.has(bundle.digest())) {
             throw new AdministrationException("its jar is missing or damaged");

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 /**
  * The result of a cluster-wide change.
  *
- * @param isAdopted whether the change is in the catalogue; if not, it was rolled back
+ * @param isAdopted whether the change is now part of the desired state of all nodes; if not, it was rolled back
  * @param replies the reply of each participating node, with any errors
  */
 record Outcome(boolean isAdopted, SortedMap<GroupMember, Reply> replies) {}

@@ -25,11 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the requests of peers and keeps this node in the state that the catalogue describes.
+ * Executes the requests of peers, and keeps this node's bundles and settings as the shared catalogue describes.
  *
- * <p>A bundle change is on trial until it is adopted. A trial exists only in memory and ends if its initiator leaves,
- * so any failure, including a crash, rolls back to the catalogue. A peer receives the whole catalogue when it joins and
- * every change after that, so catalogues converge after a partition.
+ * <p>A bundle change is first applied on trial, in memory only. If its initiator leaves before committing it, or this
+ * node crashes, the node returns to the catalogue's state. A peer receives the whole catalogue when it joins and every
+ * change after that, so catalogues converge after a partition.
  */
 final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
@@ -154,7 +154,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
             throw new AdministrationException("node " + Integer.toUnsignedString(trial.initiator.nodeId())
                     + " is changing " + trial.change.name() + "; try again when it has finished");
         }
-        save(); // fail now if the disk cannot store the catalogue
+        save(); // reject the change now if the catalogue cannot be saved
         trial = new Trial(initiator, change, new ByteArrayOutputStream());
         LOG.info(
                 "Member {} {} {} {}",
@@ -193,7 +193,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
                 save();
             }
         } finally {
-            applyEntries(adopted); // apply even if the disk is full: peers resend the entries after a restart
+            applyEntries(adopted); // even if saving failed: after a restart, peers resend the entries
         }
         Set<String> problems = new TreeSet<>();
         for (Entry entry : entries) {
@@ -235,12 +235,12 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
     }
 
     /**
-     * Runs the deployed bundles. Reports only new errors, because an old error in another bundle must not cause a
-     * rollback.
+     * Starts and stops bundles to match the deployed ones. Reports only new errors, so that a bundle that was already
+     * failing does not cause the current change to be rolled back.
      */
     private Reply runBundles() throws InterruptedException {
         List<Deployed> wanted = catalogue.with(applied).bundles();
-        // Delete unused jars first, because a full disk may be the reason for the rollback.
+        // Delete unused jars first. This call may be rolling back a change that failed because the disk is full.
         if (trial == null && isSaved) {
             try {
                 store.retain(wanted);

@@ -76,7 +76,10 @@ final class RemoteCommands {
                 "Replying to a remote command");
     }
 
-    /** Returns the first command name of a line for the log. Everything after it may contain a password. */
+    /**
+     * Returns only the first command name of a command line, for logging. The rest is omitted because it may contain a
+     * password.
+     */
     static String withoutArguments(String line) {
         String stripped = line.strip();
         String name = stripped.replaceFirst("(?s)[^\\w:.-].*", "");

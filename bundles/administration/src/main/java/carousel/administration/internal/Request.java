@@ -48,7 +48,7 @@ sealed interface Request {
         }
     }
 
-    /** Merges entries into the catalogue. */
+    /** Merges entries into the receiver's catalogue of deployed bundles and shared configurations. */
     record Adopt(List<? extends Entry> entries) implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -88,7 +88,7 @@ sealed interface Request {
         }
     }
 
-    /** Interrupts the sender's command with this number. */
+    /** Interrupts the shell command that the sender started with a {@code Run} request of the same number. */
     record Cancel(long number) implements Request {
         @Override
         public Wire write(Wire wire) {

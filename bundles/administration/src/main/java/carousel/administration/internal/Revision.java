@@ -1,10 +1,11 @@
 package carousel.administration.internal;
 
 /**
- * Orders the changes of an entry.
+ * The version of a catalogue entry, which determines the later of two changes.
  *
- * @param millis the initiator's clock, or just above its peers' latest revision if that is higher
- * @param nodeId the initiator's id, which breaks ties
+ * @param millis the time of the change on the node that started it, raised if necessary to exceed the latest revision
+ *     of the other nodes
+ * @param nodeId the node that started the change; it breaks ties
  */
 record Revision(long millis, int nodeId) {
     boolean isAfter(Revision other) {

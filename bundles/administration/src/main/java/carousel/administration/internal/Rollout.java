@@ -57,7 +57,8 @@ final class Rollout {
 
     private boolean applyInTurn(Consumer<GroupMember> progress) throws InterruptedException {
         for (GroupMember node : nodes) {
-            // The bundle may have crashed an earlier node. Check all nodes after each step, and stop if one fails.
+            // The new bundle may crash a node that installed it earlier. So check after each installation that all
+            // nodes still respond, and stop if one does not.
             if (!step(List.of(node), new Request.Apply()) || !step(nodes, new Request.Latest())) {
                 return false;
             }
@@ -66,7 +67,10 @@ final class Rollout {
         return true;
     }
 
-    /** Checks quorum again, because the loss of a node that takes no part in the rollout can also end quorum. */
+    /**
+     * Checks at the end of the rollout that the cluster still has quorum. Successful steps do not prove this, because a
+     * node that takes no part in the rollout may have failed.
+     */
     private boolean isStillQuorate(BooleanSupplier isQuorate) {
         if (isQuorate.getAsBoolean()) {
             return true;

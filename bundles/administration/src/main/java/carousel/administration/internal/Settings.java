@@ -49,7 +49,7 @@ record Settings(Path key, List<String> groups) {
         return name("group", text).toLowerCase(Locale.ROOT);
     }
 
-    /** Checks the name of a group, a PID or a key. */
+    /** Checks the name of a configuration group, of an OSGi configuration (PID) or of a key. */
     static String name(String kind, String text) throws AdministrationException {
         if (!text.matches("[\\w.$~-]{1,255}")) {
             throw new AdministrationException("\"" + Report.printable(text) + "\" is not a valid " + kind

@@ -106,9 +106,9 @@ final class SharedConfigurations implements Configurations {
     }
 
     /**
-     * Waits until the component runtime has processed any deletion before a PID is reused. Otherwise it treats the new
-     * configuration, whose change count restarts, as outdated, and components keep the deleted values. This works
-     * because Felix delivers all events on one thread.
+     * Waits until all earlier Config Admin events have been delivered, which Felix does in order on one thread. This is
+     * needed before the PID of a deleted configuration is reused. Otherwise Declarative Services would ignore the new
+     * configuration because of its lower change count, and components would keep the deleted values.
      */
     private void awaitEarlierEvents() throws IOException {
         CountDownLatch delivered = new CountDownLatch(1);

@@ -103,7 +103,7 @@ final class Store {
         }
     }
 
-    /** Deletes the jars of all other bundles, and partial jars left by a full disk or a crash. */
+    /** Deletes all jars except those of the given bundles, including partial jars left by a full disk or a crash. */
     void retain(List<Deployed> bundles) throws AdministrationException {
         List<Path> wanted = bundles.stream().map(bundle -> jar(bundle.digest())).toList();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{jar,jar.part}")) {

@@ -5,7 +5,7 @@ import org.osgi.annotation.versioning.ProviderType;
 /** The registration of a {@link ShutdownListener}. Its methods are thread-safe and do not block. */
 @ProviderType
 public interface CfgTrack extends AutoCloseable {
-    /** Removes the listener. In a shutdown vote that is in progress, it counts as agreeing, even if it vetoed. */
+    /** Removes the listener. If a shutdown vote is in progress, the listener counts as agreeing, even after a veto. */
     @Override
     void close();
 

@@ -26,9 +26,9 @@ public record LoggingConfiguration(
     public enum Timestamp {
         /** No timestamp. */
         OFF,
-        /** Seconds. */
+        /** Timestamps have a precision of one second. */
         ON,
-        /** Milliseconds. */
+        /** Timestamps have a precision of one millisecond. */
         HIRES
     }
 

@@ -66,7 +66,8 @@ public record ReloadPlan(
 
     /**
      * Returns whether the cipher, hash, crypto model or key changes. Nodes roll out such a change in three phases
-     * (config reference 9.4). In an unencrypted ring, a new key counts only if a TLS link uses the old one.
+     * (config reference 9.4). If the ring is unencrypted, a changed key is considered only when the node has a TLS
+     * link, because such links authenticate with the key.
      */
     public boolean cryptoChanged() {
         return !Objects.equals(running.knet().crypto(), next.knet().crypto()) || (running.hasTlsLink() && keyChanged());

@@ -22,8 +22,8 @@ public interface CpgSession extends AutoCloseable {
     GroupMember self();
 
     /**
-     * Returns a future that completes when this session's first join is delivered. It fails with BAD_HANDLE if the
-     * session is closed before that, and with LIBRARY if the cpg bundle stops.
+     * Returns a future that completes when this session has joined its group for the first time. It fails with
+     * BAD_HANDLE if the session is closed before that, and with LIBRARY if the cpg bundle stops.
      */
     CompletableFuture<Void> joined();
 
@@ -71,8 +71,8 @@ public interface CpgSession extends AutoCloseable {
     int MAX_PENDING_MESSAGES = 1024;
 
     /**
-     * Leaves the group. A listener that has received its own join still receives all events up to its own leave, which
-     * is the last one. Queued messages fail with BAD_HANDLE.
+     * Leaves the group. If the session's join has already been reported to its listener, the listener still receives
+     * all events up to and including the session's leave. Queued messages fail with BAD_HANDLE.
      */
     @Override
     void close();

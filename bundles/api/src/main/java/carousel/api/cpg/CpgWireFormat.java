@@ -30,7 +30,10 @@ public final class CpgWireFormat {
 
     private CpgWireFormat() {}
 
-    /** Returns a slice with the group name and process id of a join or leave message, to match the two. */
+    /**
+     * Returns the part of a join or leave message that holds the group name and process id. A join message and its
+     * matching leave message give equal results.
+     */
     public static ByteBuffer membership(ByteBuffer joinOrLeave) {
         return joinOrLeave.slice(joinOrLeave.position() + NAME_OFFSET, PROCESS_ID_OFFSET + Integer.BYTES - NAME_OFFSET);
     }

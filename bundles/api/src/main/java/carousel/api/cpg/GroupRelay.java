@@ -47,14 +47,14 @@ public interface GroupRelay {
     }
 
     /**
-     * Admits a satellite. First its processes join their groups. When the ring has delivered those joins, the listener
-     * receives the current ring and the members of all groups at that point in the message order, and then every
-     * change.
+     * Starts serving a satellite. First, this node sends the group joins of the satellite's processes to the ring. When
+     * the ring has delivered them, the listener receives the current ring and the members of all groups at that point
+     * in the message order, and then every change.
      *
      * @param nodeId the satellite's id, which no ring member or other satellite may have
-     * @param joins the join messages of the satellite's processes, as its cpg service sent them earlier
-     * @throws carousel.api.CorosyncException MESSAGE_ERROR if one of the messages is not a join; the satellite is then
-     *     not admitted
+     * @param joins the group join messages of the satellite's processes, as its cpg service sent them earlier
+     * @throws carousel.api.CorosyncException MESSAGE_ERROR if one of the messages is not a group join; the satellite is
+     *     then not admitted
      */
     void admit(int nodeId, List<ByteBuffer> joins);
 

@@ -17,12 +17,18 @@ public record InternalGroupChange(GroupChange participants, GroupChange all, boo
         return !participants.joined().isEmpty() || !participants.left().isEmpty();
     }
 
-    /** Returns whether any participant reacts to this change. Releases before 0.3.0 also react to observers. */
+    /**
+     * Returns whether any participant (one of Carousel's own services) must handle this change. A change that affects
+     * only observers matters only if a participant runs a release before 0.3.0.
+     */
     public boolean concernsParticipants() {
         return hasOldNodes || changesParticipants();
     }
 
-    /** Returns whether a join makes participants exchange state. Releases before 0.3.0 also do so for observers. */
+    /**
+     * Returns whether the participants must exchange their state. They must if a participant joined, or if an observer
+     * joined while a participant runs a release before 0.3.0.
+     */
     public boolean startsStateExchange() {
         return !participants.joined().isEmpty() || (hasOldNodes && !all.joined().isEmpty());
     }

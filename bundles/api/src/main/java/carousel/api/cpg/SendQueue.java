@@ -50,7 +50,7 @@ public final class SendQueue {
 
     private void sendQueued() {
         if (isSending) {
-            return; // a result completed immediately; recursing for each queued message could overflow the stack
+            return; // called again by a send that completed at once; recursion could overflow the stack
         }
         isSending = true;
         try {

@@ -32,7 +32,10 @@ public record Diagnosis(
         List<Integer> members,
         ConnectivityView connectivity,
         FailoverStatus failover) {
-    /** A report expires after three reporting intervals. An interval is 5 s, or 0.5 s per node in a large cluster. */
+    /**
+     * A connectivity report expires after three reporting intervals. The interval is 5 s or 0.5 s per node, whichever
+     * is longer.
+     */
     private static final long MIN_REPORT_LIFETIME_MILLIS = 15_000;
 
     private static final long REPORT_LIFETIME_PER_NODE_MILLIS = 1500;

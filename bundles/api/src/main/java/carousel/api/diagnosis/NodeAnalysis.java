@@ -64,7 +64,7 @@ final class NodeAnalysis {
         explained.add(diagnosis.localNodeId());
         for (QuarantinedNode node : diagnosis.failover().quarantined()) {
             if (node.nodeId() == diagnosis.localNodeId()) {
-                return; // a quarantined node is alone in its ring
+                return; // This node is quarantined, which explains why all others are missing from its ring.
             }
             explained.add(node.nodeId());
         }

@@ -44,7 +44,7 @@ final class PathAnalysis {
     private final Diagnosis diagnosis;
     private final Map<Path, PeerReport> observations = new LinkedHashMap<>();
 
-    /** For each node, the peers whose path to it was observed from at least one end. */
+    /** For each node, the peers for which a path report exists, whether from that node or from the peer. */
     private final Map<Integer, Set<Integer>> observedPeers = new HashMap<>();
 
     /** The affected paths for each kind of fault and link, with a measured value such as the loss or the MTU. */
@@ -85,7 +85,7 @@ final class PathAnalysis {
     private void examine(Path path, PathReport link) {
         int number = link.linkNumber();
         if (link.state() == PathState.RECEIVE_ONLY && !reverseIs(PathState.UP, path, number)) {
-            // A link that the other end reports as up is excluded, because it has just recovered.
+            // The link is not one-way if the other end reports it as up: it has then just recovered.
             add(Kind.ONE_WAY, number, path, 0);
         } else if (link.state() == PathState.SILENT && !reverseIs(PathState.RECEIVE_ONLY, path, number)) {
             add(Kind.LINK_DOWN, number, path, 0);
@@ -104,7 +104,10 @@ final class PathAnalysis {
         }
     }
 
-    /** Returns whether the other end reports this state for a link, or for any link with {@link Finding#NO_LINK}. */
+    /**
+     * Returns whether the node at the other end of the path reports this state for the link. If the link number is
+     * {@link Finding#NO_LINK}, any link matches.
+     */
     private boolean reverseIs(PathState state, Path path, int linkNumber) {
         PeerReport reverse = observations.get(new Path(path.to(), path.from()));
         return reverse != null
@@ -138,7 +141,9 @@ final class PathAnalysis {
         return findings;
     }
 
-    /** Returns each node with its affected paths, ordered by the share of its paths that are affected. */
+    /**
+     * Groups the faulty paths by the nodes at their ends. The node with the largest share of faulty paths comes first.
+     */
     private List<Map.Entry<Suspect, List<Path>>> suspects(Kind kind, Set<Path> paths) {
         Map<Suspect, List<Path>> suspects = new LinkedHashMap<>();
         for (Path path : paths) {
@@ -157,7 +162,10 @@ final class PathAnalysis {
                 / observedPeers.getOrDefault(suspect.nodeId(), Set.of()).size();
     }
 
-    /** Chooses the end that a finding about a single path names first: the sender, or a node outside the ring. */
+    /**
+     * Chooses the node that a finding about a single path names first. This is {@code path.from()}, unless the fault
+     * affects both directions and the other node is outside the ring.
+     */
     private Suspect subjectOf(Category category, Path path) {
         boolean namesOtherEnd =
                 category.kind() != Kind.ONE_WAY && !diagnosis.members().contains(path.to());

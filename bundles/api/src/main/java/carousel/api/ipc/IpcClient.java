@@ -63,9 +63,9 @@ public interface IpcClient {
     default void setFlowGroup(Object key) {}
 
     /**
-     * Returns whether the clients in this client's flow group have too many unread events. If so, return
-     * {@link IpcSession.Progress#NO_CAPACITY} for a request that would cause more. The request is delivered again when
-     * the backlog has shrunk.
+     * Returns whether the clients that receive this client's messages (see {@link #setFlowGroup}) have too many unread
+     * events. If so, the session should return {@link IpcSession.Progress#NO_CAPACITY} for a request that would cause
+     * more events. The request is delivered again when the backlog has shrunk.
      */
     boolean isCongested();
 

@@ -17,7 +17,10 @@ public interface IpcService {
     /** Returns the name of the socket, for example {@code cpg}. */
     String name();
 
-    /** Returns the ID in the statistics keys {@code stats.ipcs.serviceID.}. Corosync's services use 0 to 7. */
+    /**
+     * Returns the number N that identifies this service in the statistics keys {@code stats.ipcs.serviceN.*}.
+     * Corosync's services use 0 to 7.
+     */
     int id();
 
     /**

@@ -18,7 +18,10 @@ public interface Connectivity {
     /** The maximum length of a note: opaque bytes that {@link #publish} attaches to this node's reports. */
     int MAX_NOTE_BYTES = 128;
 
-    /** Applies the settings. Reachable peers are notified immediately if the features are enabled or disabled. */
+    /**
+     * Applies the settings. If they turn probing, reports and relaying on or off, reachable peers are notified
+     * immediately.
+     */
     default void configure(ConnectivitySettings settings) {}
 
     /**
@@ -38,9 +41,9 @@ public interface Connectivity {
     }
 
     /**
-     * Returns how long a peer has not responded on any path, excluding the pauses of this node. The time starts at the
-     * first ping after the newest answered one, so it overestimates a pause of the peer only if pings were also lost.
-     * It is 0 if the newest ping was answered, and about the round-trip time for a slow peer.
+     * Returns how long a peer has not answered pings on any path, not counting the time in which this node itself was
+     * paused. The time is measured from the first ping after the last answered one. It is 0 if the latest ping was
+     * answered, and about the round-trip time for a slow peer.
      */
     default long unansweredNanos(int hostId) {
         return 0;
@@ -91,8 +94,8 @@ public interface Connectivity {
     default void publish(ByteBuffer note) {}
 
     /**
-     * Returns the bytes that a peer's current process passed to {@link #publish}: read-only, unvalidated, empty if
-     * unknown.
+     * Returns the note that a peer has passed to {@link #publish} since its process started. The buffer is read-only
+     * and its content is not validated. It is empty if no note is known.
      */
     default ByteBuffer note(int hostId) {
         return ByteBuffer.allocate(0).asReadOnlyBuffer();

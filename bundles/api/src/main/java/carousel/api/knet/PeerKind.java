@@ -6,7 +6,10 @@ public enum PeerKind {
     UNKNOWN,
     /** A Corosync daemon. */
     COROSYNC,
-    /** A Carousel node that sends no reports: release 0.2.0 or older, or one that uses Corosync's timing. */
+    /**
+     * A Carousel node that sends no connectivity reports, because it runs release 0.2.0 or older or uses Corosync's
+     * failure detection timing.
+     */
     OLDER_CAROUSEL,
     /** A Carousel node that sends reports and relays packets. */
     CAROUSEL

@@ -27,7 +27,9 @@ public sealed interface Verdict {
     /** The packet is a fragment, and is queued until the first fragment of its datagram arrives. */
     record Held() implements Verdict {}
 
-    /** The data plane consumes the packet, which reports a problem on the path to a backend. */
+    /**
+     * The packet is an error report about the path to a backend. The data plane processes it and does not forward it.
+     */
     record Noted() implements Verdict {}
 
     /** The packet is passed to the next data plane. */

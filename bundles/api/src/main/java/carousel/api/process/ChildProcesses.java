@@ -18,7 +18,10 @@ public final class ChildProcesses {
     /** The environment variable in which the start script lists the variables it changed, separated by spaces. */
     private static final String CHANGED_VARIABLES = "CAROUSEL_CHANGED_ENV";
 
-    /** The start script saves the original value of a changed variable NAME, if any, in this prefix plus NAME. */
+    /**
+     * The prefix of the variables in which the start script saves original values: the value of NAME is saved in {@code
+     * CAROUSEL_ORIGINAL_NAME}.
+     */
     private static final String ORIGINAL_PREFIX = "CAROUSEL_ORIGINAL_";
 
     /** The variables with which systemd and the shell describe the node's own process. */

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Detects user services whose id (8 to 63) is also that of a built-in service. Version 0.2.0 cannot run both. Since
- * 0.3.0 the built-in services are {@link LocalService}s, which do not reserve their ids.
+ * Detects a user's service that has the same id (8 to 63) as a built-in service. A node of version 0.2.0 runs only one
+ * of the two. Later versions run both, because their built-in {@link LocalService}s do not reserve ids.
  */
 public final class BuiltInServiceIds {
     private record BuiltIn(String name, String section) {}

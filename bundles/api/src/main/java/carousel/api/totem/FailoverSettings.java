@@ -27,7 +27,10 @@ public record FailoverSettings(
     /** The default of {@code totem.quarantine_time}. */
     public static final long DEFAULT_QUARANTINE_MILLIS = 10_000;
 
-    /** Disables these features, which gives Corosync's exact timing. A ring member starts with these settings. */
+    /**
+     * Disables fast retransmission, fast eviction and quarantine, which gives Corosync's exact timing. A ring member
+     * starts with these settings.
+     */
     public static final FailoverSettings OFF = new FailoverSettings(false, 0, 0, 0, Map.of(), 0);
 
     /**

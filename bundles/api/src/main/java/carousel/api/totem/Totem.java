@@ -107,8 +107,9 @@ public interface Totem extends AutoCloseable {
     default void connectivityChanged() {}
 
     /**
-     * Reports whether the current ring is quorate, so that a quarantine never costs quorum. Without this call, a ring
-     * counts as quorate if it has a majority of {@link FailoverSettings#expectedVotes}.
+     * Tells this member whether its current ring is quorate, so that it does not keep nodes in quarantine that are
+     * needed for quorum. Without this call, a ring counts as quorate if it has a majority of {@link
+     * FailoverSettings#expectedVotes}.
      */
     default void setQuorate(boolean quorate) {}
 

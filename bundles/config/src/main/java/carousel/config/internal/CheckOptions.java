@@ -85,7 +85,10 @@ record CheckOptions(
         return rest.pop();
     }
 
-    /** Requires an existing directory, because a misspelt name would otherwise pass the check. */
+    /**
+     * Returns an option's value as a directory, which must exist. Otherwise a misspelt directory would be checked as if
+     * it were empty, and pass.
+     */
     private static Path directory(String option, Deque<String> rest) {
         Path directory = path(value(option, rest)).toAbsolutePath();
         if (!Files.isDirectory(directory)) {

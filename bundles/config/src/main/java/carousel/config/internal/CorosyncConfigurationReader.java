@@ -181,7 +181,10 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         }
     }
 
-    /** Throws if a provider is missing. A starting node then waits for hot-deployed bundles and retries once. */
+    /**
+     * Throws if the list of missing providers is not empty. A starting node reacts by waiting for hot-deployed bundles
+     * and then reading the configuration once more.
+     */
     static void requireProviders(Path file, List<String> missing) throws ConfigurationException {
         Problems problems = new Problems(file.toString());
         missing.forEach(problems::awaitingProvider);

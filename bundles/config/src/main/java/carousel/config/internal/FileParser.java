@@ -72,7 +72,8 @@ final class FileParser {
             Problems originalProblems = new Problems(name);
             new GrammarParser(name, originalProblems).parse(content, top.apply(new ConfigurationKeys()));
             if (!originalProblems.isEmpty()) {
-                // Corosync stops at this error. Convert the file and continue, to report its other errors too.
+                // Corosync would stop at the error that the file's encoding causes. Report that error, then parse a
+                // converted copy to find the file's other errors too.
                 problems.addFirstOf(originalProblems);
                 content = form.normalise(content);
             }

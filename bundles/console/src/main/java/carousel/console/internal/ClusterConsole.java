@@ -134,8 +134,8 @@ public final class ClusterConsole {
     }
 
     /**
-     * Returns a node's {@link NodeReport.Details} as JSON. All pages request them at the same moment, so they share one
-     * request over the ring.
+     * Returns a node's {@link NodeReport.Details} as JSON. All open browser pages ask for the details at the same
+     * moment, so their calls share one request over the ring.
      */
     byte[] details(int nodeId) {
         FutureTask<byte[]> call = new FutureTask<>(() -> peers.call(nodeId, ConsolePeers.Kind.DETAILS, EMPTY));

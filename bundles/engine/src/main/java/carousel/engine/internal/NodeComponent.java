@@ -115,7 +115,7 @@ public final class NodeComponent implements Node {
         lifecycle.directLinks = factory;
     }
 
-    /** Forgets the factory. A running node keeps the links that it already has. */
+    /** Unbinds the factory for udp and udpu links. A running node keeps the links that it has already opened. */
     void unbindDirectLinks(DirectLinksFactory factory) {
         if (factory.equals(lifecycle.directLinks)) {
             lifecycle.directLinks = null;

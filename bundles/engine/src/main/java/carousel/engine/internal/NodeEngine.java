@@ -52,7 +52,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
-    /** The delay before the ring starts, which lets services and links initialise. */
+    /** The delay before the ring starts, which lets services and links initialise (protocol rule A-3). */
     private static final long START_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Provides configuration changes and controls the process that the node runs in. */
@@ -182,8 +182,9 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     }
 
     /**
-     * Detaches a service and attaches the next one that is waiting for its id. If the service's final messages were
-     * rejected, forms a new ring, so that the other members learn from the synchronisation that it is gone.
+     * Detaches a service, and attaches any other service that is waiting to use the same id. If the detached service
+     * could not send its final messages, forms a new ring, whose synchronisation shows the other members that the
+     * service is gone.
      */
     void detach(ClusterService service) {
         hasRejectedMessage = false;
@@ -355,7 +356,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         return sent(mayMulticast() && totem.multicast(MessageGroup.EXECUTIVE, header, payload), header);
     }
 
-    /** Sends a service's message on behalf of a node outside the ring. */
+    /** Sends a service's message on behalf of a node that is not a ring member, such as a satellite. */
     boolean multicastAs(int senderNodeId, ByteBuffer header, ByteBuffer payload) {
         return sent(mayMulticast() && totem.multicastAs(senderNodeId, MessageGroup.EXECUTIVE, header, payload), header);
     }

@@ -217,7 +217,8 @@ final class NodeLifecycle implements NodeEngine.Owner {
         if (leaves) {
             LoopWait.await(loop, done, "The stopping node could not leave the ring cleanly");
         } else if (stateDirectory != null) {
-            environment.writeFlightData(stateDirectory); // the event loop has terminated
+            // the event loop has died, so save the flight recorder for diagnosis
+            environment.writeFlightData(stateDirectory);
         }
         if (ringIdFile != null) {
             ringIdFile.close();

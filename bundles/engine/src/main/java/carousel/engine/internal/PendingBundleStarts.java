@@ -31,7 +31,8 @@ final class PendingBundleStarts {
                 }
             }
         };
-        // Add the listener first, because the start level may be reached while the bundles are being checked.
+        // Add the listener before checking the bundles. Otherwise the framework could finish starting them in between,
+        // and the event would be missed.
         context.addFrameworkListener(listener);
         if (arePending(context)) {
             return true;

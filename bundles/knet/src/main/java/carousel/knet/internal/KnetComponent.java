@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens link managers and passes them the available providers, each on its own event loop. Providers can change on any
- * thread. A link manager always reads the newest set, so the order of the notifications does not matter.
+ * Opens link managers and passes them the available transport, crypto and compression providers. Providers can change
+ * on any thread, and each link manager is notified on its own event loop. It always reads the newest set, so the order
+ * of the notifications does not matter.
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = KnetFactory.class, immediate = true)
 public final class KnetComponent implements KnetFactory {

@@ -149,7 +149,7 @@ public final class KnetHandle implements Knet {
         reportMissingProviders();
     }
 
-    /** Records that all bundles have started, so that a provider that is missing now is a fault. */
+    /** Records that all bundles have started. From now on, a missing provider is reported as a fault. */
     void startupFinished() {
         missingProviders.startupFinished();
         if (!closed) {

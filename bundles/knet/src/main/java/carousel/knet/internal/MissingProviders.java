@@ -6,8 +6,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 
 /**
- * Logs providers that the configuration needs and that are missing, once for each absence. Logs nothing while the node
- * starts, because the bundles of providers may start after the engine.
+ * Logs an error or warning when a provider that the configuration needs is missing, once each time it goes missing.
+ * Logs nothing while the node starts, because the bundles of providers may start after the engine.
  */
 public final class MissingProviders {
     private final Logger logger;
@@ -26,7 +26,9 @@ public final class MissingProviders {
         return isStartupFinished;
     }
 
-    /** Logs each message that was not also passed to the previous call. */
+    /**
+     * Logs the errors and warnings about missing providers, except those that the previous report already contained.
+     */
     void report(List<String> errors, List<String> warnings) {
         if (!isStartupFinished) {
             return;

@@ -5,7 +5,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Checks whether the event loop still runs tasks, by submitting a probe task. Used by threads that wait for it. */
+/**
+ * Checks whether the event loop still runs tasks, by submitting a probe task. Used by threads that wait for the event
+ * loop.
+ */
 final class LoopLivenessProbe {
     /** How long a probe may wait before the event loop counts as stuck; far longer than any normal iteration. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);

@@ -61,7 +61,10 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     private static final int SMALL_CACHE_ENTRIES = 64;
     private static final int NORMAL_CACHE_ENTRIES = 32;
 
-    /** Has one arena, for the one thread. The event loop owns it, so replacing a transport leaks no buffer pool. */
+    /**
+     * The buffer pool. It has a single arena, because only one thread uses it. It belongs to the event loop rather than
+     * to a transport, so that replacing a transport does not leak a pool.
+     */
     private final ByteBufAllocator allocator = new PooledByteBufAllocator(
             true, 0, 1, PAGE_BYTES, CHUNK_ORDER, SMALL_CACHE_ENTRIES, NORMAL_CACHE_ENTRIES, false);
 

@@ -81,7 +81,7 @@ final class HostCheck extends Authenticator {
             return false;
         }
         if (normalize(host).startsWith(shortMachineName + ".")) {
-            return true; // Debian resolves the machine's qualified name to a loopback address.
+            return true; // A local scraper may use the machine's qualified name, which Debian maps to loopback.
         }
         // Prometheus and other Go scrapers send exactly "Accept-Encoding: gzip". Browsers never do, and scripts cannot
         // set that header.

@@ -54,7 +54,7 @@ final class HttpExporter implements AutoCloseable {
                             address,
                             port,
                             e.getMessage());
-                } else { // expected on a host that runs ClusterLabs' exporter
+                } else { // the former default port is often taken by ClusterLabs' exporter
                     LOG.info("Metrics are not served on the former default port {}: {}. The current port is not"
                             + " affected.", port, e.getMessage());
                 }

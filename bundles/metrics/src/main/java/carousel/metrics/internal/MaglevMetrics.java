@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The metric rules for the load balancer, which has no counterpart in Corosync. Backend names may contain dots; address
- * and pool names may not.
+ * The rules that convert the load balancer's statistics keys to metrics, for which Corosync has no equivalent. In these
+ * keys, backend names may contain dots, but the names of virtual addresses and pools may not.
  */
 final class MaglevMetrics {
     private static final double MICROS = 1e6;

@@ -11,16 +11,16 @@ import java.util.function.Consumer;
  * The settings in {@code etc/carousel.metrics.cfg}.
  *
  * @param httpAddress {@code http.address}: where the web server listens
- * @param httpPorts {@code http.port}, where 0 is any free port, or the two default ports; empty if there is no web
- *     server
+ * @param httpPorts the value of {@code http.port} (0 means any free port), or both default ports if it is not set;
+ *     empty if the web server is disabled
  * @param httpHosts {@code http.hosts}: further names of the web server, in lower case
- * @param isJmxEnabled {@code jmx.enabled}: whether there are JMX beans
+ * @param isJmxEnabled {@code jmx.enabled}: whether JMX beans are registered
  */
 record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String> httpHosts, boolean isJmxEnabled) {
     static final String PID = "carousel.metrics";
     static final int DEFAULT_PORT = 9666;
 
-    /** The default port of Carousel 0.2.0, which existing scrapers use. ClusterLabs' exporter uses it too. */
+    /** The second default port, kept for scrapers that were set up for Carousel 0.2.0. */
     static final int LEGACY_PORT = 9664;
 
     private static final int MAX_PORT = 65_535;

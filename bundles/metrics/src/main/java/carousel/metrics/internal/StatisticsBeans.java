@@ -43,7 +43,7 @@ final class StatisticsBeans implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Starts tracking the map.
+     * Starts watching the cmap statistics keys.
      *
      * @param node the instance name, which is part of each MBean's name because tests run several nodes in one JVM
      */

@@ -12,7 +12,7 @@ final class CompilerBooster {
     /** The polling interval while a JIT compiler thread has work. */
     static final long BUSY_MILLIS = 200;
 
-    /** The polling interval while all JIT compiler threads are idle. Longer, as each poll preempts another thread. */
+    /** The polling interval while all JIT compiler threads are idle. It is long, since polls preempt other threads. */
     static final long IDLE_MILLIS = 1000;
 
     /** Number of polls between scans for compiler threads, which the JVM starts and stops on demand. */
@@ -92,7 +92,7 @@ final class CompilerBooster {
             if (compiler.wasRunnable && runNanos - compiler.lastRunNanos < minRunNanos) {
                 threads.setRealTime(threadId, true);
                 compiler.boostPollsLeft = POLLS_PER_BOOST;
-                isRunnable = false; // after the boost, measure a full interval again
+                isRunnable = false; // Restart the CPU measurement after the boost.
             }
             compiler.lastRunNanos = runNanos;
         }

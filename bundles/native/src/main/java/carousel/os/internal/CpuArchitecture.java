@@ -23,8 +23,8 @@ final class CpuArchitecture {
     }
 
     /**
-     * Returns the value of {@code O_NOFOLLOW} for open(2). Arm has its own value; it reads the generic one as another
-     * flag and would follow symbolic links.
+     * Returns the value of {@code O_NOFOLLOW} for open(2). It differs on Arm, where the generic value means another
+     * flag, so that open(2) would follow symbolic links.
      */
     static int noFollow(String name) {
         return name.equals(ARM) ? 0x8000 : 0x20000;

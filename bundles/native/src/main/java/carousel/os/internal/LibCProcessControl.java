@@ -50,8 +50,8 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
     }
 
     /**
-     * Locks the memory unless a finite RLIMIT_MEMLOCK applies. Every later mapping would count in full against that
-     * limit, and the JVM terminates when a mapping fails.
+     * Locks the process's memory, unless a finite RLIMIT_MEMLOCK applies. Locking would be unsafe under such a limit:
+     * every later memory mapping counts in full against it, and the JVM terminates when a mapping fails.
      */
     @Override
     public void lockMemory() throws MemoryLimitException, SystemCallException {
@@ -107,7 +107,10 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
         }
     }
 
-    /** Starts the {@link CompilerBooster} thread. It runs in real time, or it would starve like the JIT compilers. */
+    /**
+     * Starts the {@link CompilerBooster} thread. That thread needs real-time priority, or it would be starved of CPU
+     * like the JIT compiler threads that it boosts.
+     */
     private synchronized void watchCompilers(int priority) {
         if (boosterThread != null) {
             return;

@@ -28,7 +28,10 @@ public final class LibCSocketMarks implements SocketMarks {
     private static final int SOCKADDR_IN6_BYTES = 28;
     private static final int PORT_OFFSET = 2;
 
-    /** The search for a socket stops after this many unused descriptors in a row; new sockets get the lowest one. */
+    /**
+     * The search for a socket stops after this many consecutive unused file descriptors. Larger gaps are unlikely,
+     * because the kernel always assigns the lowest free descriptor.
+     */
     private static final int MAX_GAP = 256;
 
     /**

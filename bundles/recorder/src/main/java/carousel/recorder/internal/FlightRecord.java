@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * string followed by its arguments; here the format is always {@code %s}.
  */
 final class FlightRecord {
-    /** The text limit of one record. Blackbox readers have 512 bytes for the text, the format and the terminator. */
+    /**
+     * The maximum text length of one record. Tools that read the blackbox allow 512 bytes for the text, the format
+     * string and the terminator together.
+     */
     static final int MAX_TEXT_BYTES = 500;
 
     private static final int MAX_FUNCTION_BYTES = 60;
@@ -53,8 +56,8 @@ final class FlightRecord {
     private final ByteBuffer buffer = ByteBuffer.allocate(MAX_BYTES).order(ByteOrder.nativeOrder());
 
     /**
-     * Returns the chunks of a line. A long message or a stack trace needs several. They share one buffer, so consume
-     * each chunk before requesting the next.
+     * Encodes a log line as ring buffer chunks. A long message or a stack trace needs several. The chunks share one
+     * buffer, so consume each before requesting the next.
      */
     Iterable<ByteBuffer> encode(LogLine line) {
         List<byte[]> texts = texts(line);
@@ -127,8 +130,8 @@ final class FlightRecord {
     }
 
     /**
-     * Writes the function field, which readers print before the message. It holds the subsystem unless the caller's
-     * location was recorded.
+     * Writes the record's function name, which qb-blackbox prints before the message. If the calling method is unknown,
+     * writes the log subsystem instead.
      */
     private void putFunction(String subsystem, @Nullable StackTraceElement caller) {
         byte[] name = (caller == null ? subsystem : caller.getMethodName()).getBytes(StandardCharsets.UTF_8);

@@ -72,7 +72,8 @@ final class FlightRecording implements LogSink, FlightRecords {
                 full.size() < maxSegments ? full.size() : full.removeFirst().number();
         FlightSegment.begin(current, ++sequence);
         storedBytes = current.position();
-        store.store(currentNumber, current, storedBytes); // Overwrite a reused segment's old header first.
+        // If the segment is reused, replace its old header before any new records are stored.
+        store.store(currentNumber, current, storedBytes);
     }
 
     @Override

@@ -24,7 +24,7 @@ final class SyslogSink implements LogSink, AutoCloseable {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ENGLISH).withZone(ZoneId.systemDefault());
 
-    /** Longer messages are truncated, because syslog daemons accept 8 KiB. */
+    /** Longer messages are truncated to this size, because syslog daemons accept at most 8 KiB. */
     private static final int MAX_BYTES = 8000;
 
     private static final int FACILITY_SHIFT = 3;

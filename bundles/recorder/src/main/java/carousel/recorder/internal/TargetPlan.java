@@ -98,7 +98,10 @@ final class TargetPlan implements AutoCloseable {
         return routes;
     }
 
-    /** Returns the lowest priority that a target logs. {@code debug} overrides its setting (logging reference 2). */
+    /**
+     * Returns the lowest priority that a log target accepts. The option {@code debug}, if enabled, overrides the
+     * target's configured priority (logging reference 2).
+     */
     private static LogPriority lowest(carousel.api.config.LogPriority own, LogSettings.Debug debug) {
         return switch (debug) {
             case ON -> LogPriority.DEBUG;

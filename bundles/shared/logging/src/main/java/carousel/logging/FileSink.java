@@ -141,7 +141,10 @@ public final class FileSink implements LogSink, AutoCloseable {
         channel = open(path);
     }
 
-    /** Writes the buffer. Text that a full disk rejects is lost; if a line was cut, the next write ends it first. */
+    /**
+     * Writes the buffered lines. If the disk is full, the unwritten text is lost. If that leaves an incomplete line in
+     * the file, the next write starts with a line break.
+     */
     private void writeBuffer() throws IOException {
         String text = endsWithPartialLine ? "\n" + buffer : buffer.toString();
         buffer.setLength(0);

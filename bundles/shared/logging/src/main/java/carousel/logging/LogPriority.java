@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
 
-/** Corosync's priorities, the most urgent first (logging 2). */
+/** Corosync's log priorities, the most urgent first (logging reference 2). */
 public enum LogPriority {
     /** The system is unusable. */
     EMERG(0),
@@ -50,7 +50,7 @@ public enum LogPriority {
         return word;
     }
 
-    /** Returns the name, padded to 7 characters (logging 4). */
+    /** Returns the priority's name, padded to 7 characters (logging reference 4). */
     String paddedWord() {
         return paddedWord;
     }

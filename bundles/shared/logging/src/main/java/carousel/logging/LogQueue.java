@@ -78,7 +78,10 @@ final class LogQueue {
         return line.text().length() + LINE_CHARACTERS;
     }
 
-    /** Runs until the process exits. It survives errors, or an OutOfMemoryError would silently stop all logging. */
+    /**
+     * Runs the log thread until the process exits. It catches all errors; otherwise an OutOfMemoryError would silently
+     * stop all logging.
+     */
     private void run() {
         while (true) {
             try {

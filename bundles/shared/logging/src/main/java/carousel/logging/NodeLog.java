@@ -152,7 +152,7 @@ public final class NodeLog {
             return known;
         }
         NodeLogger logger = loggers.computeIfAbsent(name, n -> new NodeLogger(n, this));
-        logger.lowest(latest.lowest(logger)); // Set after publishing the logger, in case the routes changed meanwhile.
+        logger.lowest(latest.lowest(logger)); // Done after the map insert, so that no route change is missed.
         return logger;
     }
 
@@ -178,7 +178,7 @@ public final class NodeLog {
 
     private void flush() {
         current.outlets.forEach(SinkOutlet::flush);
-        current.outlets.forEach(SinkOutlet::flush); // Flush any failures that the first pass reported.
+        current.outlets.forEach(SinkOutlet::flush); // Again, for error lines that the first flush logged.
     }
 
     /** Reports the state of a failing sink to the other sinks. Called on the log thread. */

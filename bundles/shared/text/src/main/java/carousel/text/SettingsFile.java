@@ -61,7 +61,10 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
         return new SettingsParser(file.toString(), lines, properties).parse();
     }
 
-    /** Reads the XML format of {@link Properties}, and quotes each value so that only its references are replaced. */
+    /**
+     * Reads the XML format of {@link Properties}. Each value is quoted, so that later parsing expands its property
+     * references but changes nothing else.
+     */
     private static List<SettingsLine> xmlEntries(byte[] content) throws IOException {
         Properties entries = new Properties();
         try {
@@ -84,7 +87,8 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
         SortedMap<String, String> texts = new TreeMap<>();
         properties.forEach((name, value) -> {
             String key = name.replaceFirst(BYTE_ORDER_MARK, "");
-            // If the file starts with a byte-order mark, Karaf reads an empty or comment first line as a key.
+            // Skip keys that are empty or start with "#". Karaf produces one from a blank or comment first line if the
+            // file starts with a byte-order mark.
             if (!key.isEmpty() && !key.startsWith("#") && !key.matches(FRAMEWORK_KEYS)) {
                 texts.put(key, String.valueOf(value).strip());
             }
@@ -112,8 +116,8 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
     }
 
     /**
-     * Returns the message for a key that a component does not know. A secret that was wrapped onto its own line is read
-     * as a key, so the message quotes the key only if it consists of plain words or begins like a known key.
+     * Returns the error message for an unknown key. The key could be part of a secret that was wrapped onto its own
+     * line, so the message quotes it only if it consists of plain words or begins like a known key.
      */
     public static String unknownKey(String key, Collection<String> knownKeys) {
         boolean isSafeToQuote = key.matches(PLAIN_WORDS)

@@ -50,8 +50,8 @@ record SettingsLine(int number, String key, String value, boolean swallowsSettin
     }
 
     /**
-     * Returns whether line {@code next} continues line {@code index}. It does not if empty lines or comments lie
-     * between them and it looks like a setting.
+     * Returns whether line {@code next} is a continuation of line {@code index}. A line that directly follows always
+     * is. A line after empty lines or comments is a continuation only if it does not look like a new setting.
      */
     private static boolean continues(List<String> lines, int index, int next) {
         return next < lines.size()

@@ -6,7 +6,7 @@ enum SettingsMistake {
             true,
             "has a ${...} that is undefined or refers to itself, and is used as written;"
                     + " define the property, or write \\$ for a dollar sign"),
-    // Only a warning, because "carousel check" does not run in the environment of the node.
+    // This is only a warning, because "carousel check" may see other environment variables than the node does.
     UNSET_VARIABLE(
             false,
             "has a ${env:...} whose variable is not set, and is read as empty;"

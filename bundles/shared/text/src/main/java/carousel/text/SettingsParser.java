@@ -100,7 +100,8 @@ final class SettingsParser {
     }
 
     private void report(String key, SettingsLine line, SettingsMistake mistake) {
-        // Do not print a key without a value: it may be a secret that was wrapped onto its own line.
+        // Omit the key if the line has no value: such a "key" may be part of a secret that was wrapped onto its own
+        // line.
         String subject = line.value().isEmpty() ? "the value" : "the value of " + key;
         (mistake.isError() ? errors : warnings).add(file + ":" + line.number() + ": " + subject + " " + mistake.text());
     }

@@ -24,8 +24,9 @@ final class TypedValues {
     /**
      * Converts a value for which {@link #isTyped} is true.
      *
-     * @param expansion replaces the escapes and references in the content of each pair of quotes
-     * @return null if a string is not of the type, as in a password that merely looks typed
+     * @param expansion replaces the escapes and references in each quoted string
+     * @return null if a quoted string is not a valid value of the stated type, for example in a password that only
+     *     resembles a typed value
      */
     static @Nullable Object convert(String written, UnaryOperator<String> expansion) {
         char code = Character.isLetter(written.charAt(0)) ? written.charAt(0) : 'T';

@@ -20,7 +20,10 @@ final class ValueExpansion {
     private static final String CONTROL_CHARACTERS = "\t\n\r\f\b";
     private static final Pattern UNICODE = Pattern.compile("\\\\u([0-9a-fA-F]{4})");
 
-    /** Matches a reference that is not to be expanded, as Felix and Karaf write it: two backslashes before a brace. */
+    /**
+     * Matches a reference with two backslashes before its opening brace. Felix and Karaf write a reference this way to
+     * keep it from being expanded.
+     */
     private static final Pattern FELIX_LITERAL = Pattern.compile("\\$\\\\\\\\\\{([^}\\\\]*)(?:\\\\\\\\)?}");
 
     private static final Pattern WITH_ALTERNATIVE = Pattern.compile("(.*?):([-+])(.*)", Pattern.DOTALL);

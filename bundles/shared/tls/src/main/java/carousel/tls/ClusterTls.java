@@ -21,8 +21,9 @@ public final class ClusterTls {
     private static final String VERSION = "TLSv1.3";
 
     /**
-     * A session timeout above TLS 1.3's limit of seven days, which stops the JDK from issuing session tickets. A
-     * resumed session skips the certificate check, so a ticket would stay valid after a key change.
+     * The TLS session timeout. It exceeds TLS 1.3's limit of seven days on purpose, because the JDK then issues no
+     * session tickets. A ticket would let a peer resume its session without a certificate check, even after a key
+     * change.
      */
     private static final int NO_TICKETS_SECONDS = 8 * 24 * 60 * 60;
 
@@ -70,8 +71,8 @@ public final class ClusterTls {
     }
 
     /**
-     * Returns whether the peer authenticated with a key that this instance accepts. The handler may come from an
-     * instance with other keys.
+     * Returns whether the peer of a connection authenticated with a key that this instance accepts. The connection's
+     * handler may have been created by another instance, with different keys.
      */
     public boolean trustsPeer(SslHandler handler) {
         try {

@@ -142,8 +142,9 @@ final class DatagramIntake {
     }
 
     /**
-     * Returns whether a second node with our id sent the datagram. Our own merge detects are not looped back, and our
-     * tokens go to another node unless this node is the only member.
+     * Returns whether another node with this node's id sent the datagram. This node never receives its own merge detect
+     * messages, and receives its own tokens only if it is the only member. Any other such datagram with its id reveals
+     * a duplicate.
      */
     private boolean isFromDuplicateNodeId(MessageType type, int claimed, ByteBuffer datagram, int at) {
         if (claimed != context.nodeId) {
@@ -173,7 +174,7 @@ final class DatagramIntake {
         MessageWindow window;
         if (Header.encapsulated(datagram, at) == Header.ENCAPSULATED) {
             if (!states.is(RingState.RECOVERY)) {
-                return; // a late copy: every member had the message when the ring was installed
+                return; // a late recovery message, which every member already has
             }
             window = context.recoveryWindow;
         } else {

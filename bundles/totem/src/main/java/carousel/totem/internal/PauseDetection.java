@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Detects that this process was not scheduled for a long time (protocol rule P-1). The receive queue then holds stale
- * datagrams from a ring that has continued without this node, so the join messages among them must be ignored. The
- * engine logs the scheduling warning (P-2).
+ * datagrams from a ring that has continued without this node, so the membership join messages among them must be
+ * ignored. The warning about scheduling delays is logged by the engine, not here (protocol rule P-2).
  */
 final class PauseDetection {
     private static final int RECORDS_PER_TOKEN = 5;
@@ -16,7 +16,10 @@ final class PauseDetection {
     private final RingContext context;
     private final LoopTimer record;
     private long recordedNanos;
-    /** Set when a join arrives after a pause, and cleared when the event loop next runs the timer. */
+    /**
+     * Whether incoming datagrams are being discarded. Set when a membership join message arrives after a process pause,
+     * and cleared when the timer next runs.
+     */
     private boolean isFlushing;
 
     PauseDetection(RingContext context) {
@@ -28,7 +31,10 @@ final class PauseDetection {
         record();
     }
 
-    /** Restarts the timer for a new token timeout. The old interval could otherwise be mistaken for a pause. */
+    /**
+     * Restarts the timer after the token timeout has changed. Otherwise the old timer interval could be mistaken for a
+     * process pause.
+     */
     void settingsChanged() {
         if (record.isRunning()) {
             start();
@@ -36,9 +42,9 @@ final class PauseDetection {
     }
 
     /**
-     * Starts discarding datagrams when a join message arrives after a pause (protocol rule P-1). This class cannot
-     * drain the receive queue, so it discards everything until the overdue timer runs, by which time the queue is
-     * empty. A current join that is discarded by mistake will be retransmitted.
+     * Starts discarding datagrams when a membership join message arrives after a process pause (protocol rule P-1). All
+     * datagrams are discarded until this class's overdue timer runs, by which time the stale ones have left the receive
+     * queue. If an up-to-date join message is discarded too, its sender retransmits it.
      */
     void received(MessageType type) {
         if (type != MessageType.JOIN || isFlushing) {

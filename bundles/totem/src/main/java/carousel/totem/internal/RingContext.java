@@ -48,7 +48,7 @@ public final class RingContext {
 
     /**
      * The current ring id (Corosync's my_ring). In COMMIT and RECOVERY it is already the new ring's id, and it keeps
-     * that value if the ring fails to form (X-4).
+     * that value if the ring fails to form (protocol rule X-4).
      */
     public RingId ringId = RingId.NONE;
     /** The most recently installed ring, or this node's initial ring id (Corosync's my_old_ring). */
@@ -59,7 +59,7 @@ public final class RingContext {
     public final NodeSet members = new NodeSet();
     /** Members of the ring being formed, and of the current one once it is installed. */
     public final NodeSet newMembers = new NodeSet();
-    /** Members that have sent a leave message since the last installation (J-4). */
+    /** Members that have sent a leave message since the last ring was installed (protocol rule J-4). */
     public final NodeSet leavers = new NodeSet();
     /**
      * The messages of the installed ring. None are added while a new ring forms, so they are still intact if that ring
@@ -71,13 +71,13 @@ public final class RingContext {
     /** Sequence number of the last delivered message. */
     public int highDelivered;
     /**
-     * Set from the transitional configuration until the services are synchronised. New messages then go to the
-     * transitional send queue (protocol rule D-6).
+     * True from the delivery of the transitional configuration until the services have synchronised. While it is true,
+     * new messages go to the transitional send queue (protocol rule D-6).
      */
     public boolean waitingForTransition;
     /**
-     * Set from the regular configuration until the services are synchronised. Fragments then go to the transitional
-     * reassembly buffers (protocol rule D-5).
+     * True from the installation of a new ring until the services have synchronised. While it is true, received
+     * fragments go to the transitional reassembly buffers (protocol rule D-5).
      */
     public boolean transitionalStreams;
 
@@ -107,7 +107,9 @@ public final class RingContext {
         return ringId.representative() == nodeId;
     }
 
-    /** Records a ring sequence that is in use, so that the next ring gets a higher one (J-0, K-1). */
+    /**
+     * Records a ring sequence number that is in use, so that the next ring gets a higher one (protocol rules J-0, K-1).
+     */
     public void recordRingSequence(long sequence) {
         if (Long.compareUnsigned(ringSequenceMax, sequence) < 0) {
             ringSequenceMax = sequence;

@@ -39,7 +39,10 @@ public final class RingMember implements Totem {
     /** The ring that was installed at the time of the previous token visit. */
     private RingId visitedRing = RingId.NONE;
 
-    /** The last ring whose token has returned after the installation, which proves that all members installed it. */
+    /**
+     * The last ring that all members are known to have installed, because its token has completed a rotation since this
+     * node installed it.
+     */
     private RingId confirmedRing = RingId.NONE;
 
     /**
@@ -179,8 +182,9 @@ public final class RingMember implements Totem {
         if (confirmedRing.equals(context.installedRingId)) {
             states.gather(GatherReason.REQUESTED);
         } else {
-            // Defer the gather. A join message now would abort the recovery of members that have not installed this
-            // ring yet. They would see this node leave and rejoin, and discard its partly received messages.
+            // Defer forming a new ring. Some members may not have installed the current ring yet, and a join message
+            // would abort their recovery. They would see this node leave and rejoin, and would discard its partly
+            // received messages.
             gatherRequestedIn = context.installedRingId;
             hold.requestToken();
         }

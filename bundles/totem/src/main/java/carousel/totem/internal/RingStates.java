@@ -52,9 +52,9 @@ public final class RingStates {
     private RingState current = RingState.OPERATIONAL;
 
     /**
-     * Creates the parts of a member.
+     * Creates the state machine and the objects that implement its states.
      *
-     * @param visitEnded runs after each token visit (T-16)
+     * @param visitEnded runs after each token visit (protocol rule T-16)
      */
     RingStates(RingContext context, SendQueues sendQueues, Runnable visitEnded) {
         this.context = context;
@@ -95,7 +95,7 @@ public final class RingStates {
         return failover;
     }
 
-    /** Moves from any state to GATHER to find the members of the next ring (G-1). */
+    /** Moves from any state to GATHER to find the members of the next ring (protocol rule G-1). */
     public void gather(GatherReason reason) {
         RingContext.LOG.debug("entering GATHER state from {}.", reason);
         moveTo(RingState.GATHER);
@@ -104,7 +104,7 @@ public final class RingStates {
         failover.scheduleCheck();
     }
 
-    /** Forms a ring with this node as its only member, without waiting for other nodes (U-3). */
+    /** Forms a ring with this node as its only member, without waiting for other nodes (protocol rule U-3). */
     public void withdraw() {
         RingContext.LOG.debug("withdrawing from ring {}.", context.ringId);
         moveTo(RingState.GATHER);
@@ -113,7 +113,7 @@ public final class RingStates {
         propose();
     }
 
-    /** Proposes the agreed candidates as a ring by creating a commit token (K-1). */
+    /** Proposes the agreed candidates as a ring by creating a commit token (protocol rule K-1). */
     public void propose() {
         commit(commitment.create(gathering.candidates()));
     }
@@ -137,7 +137,10 @@ public final class RingStates {
         commitment.send(token);
     }
 
-    /** Moves from COMMIT to RECOVERY when the commit token returns with every member's entry (K-6, K-7, R-1). */
+    /**
+     * Moves from COMMIT to RECOVERY when the commit token returns with every member's entry (protocol rules K-6, K-7,
+     * R-1).
+     */
     public void recover(ByteBuffer commitToken, int at) {
         RingContext.LOG.debug("entering RECOVERY state for ring {}.", context.ringId);
         moveTo(RingState.RECOVERY);
@@ -148,7 +151,7 @@ public final class RingStates {
 
     /**
      * Sends the ring's first token when all members have entered RECOVERY. Only the representative does this, once
-     * (K-8).
+     * (protocol rule K-8).
      */
     public void originateToken() {
         if (context.isRepresentative() && recovery.originateToken()) {
@@ -157,9 +160,7 @@ public final class RingStates {
         }
     }
 
-    /**
-     * Moves from RECOVERY to OPERATIONAL and replaces the old ring. The protocol's I rules fix the order of the steps.
-     */
+    /** Moves from RECOVERY to OPERATIONAL and replaces the old ring. The protocol prescribes the order of the steps. */
     public void install() {
         installation.deliverRecovered();
         installation.announceTransition(recovery.transitional());
@@ -171,7 +172,10 @@ public final class RingStates {
         installation.announceRing();
     }
 
-    /** Handles a token timeout by entering GATHER or, if already in GATHER, by starting the next round. */
+    /**
+     * Handles a token timeout by entering GATHER or, if already in GATHER, by starting the next round (protocol rule
+     * X-2).
+     */
     public void tokenLost() {
         context.statistics.count(lost(current));
         switch (current) {

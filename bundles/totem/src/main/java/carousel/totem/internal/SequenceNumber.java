@@ -1,6 +1,6 @@
 package carousel.totem.internal;
 
-/** Serial-number arithmetic on 32-bit numbers that wrap (C-1, C-2). */
+/** Serial-number arithmetic on 32-bit numbers that wrap (protocol rules C-1, C-2). */
 public final class SequenceNumber {
     private SequenceNumber() {}
 

@@ -35,7 +35,7 @@ public final class SettingsReport {
         }
     }
 
-    /** Logs whether the heartbeat is in use and, if not, why (B-1). */
+    /** Logs whether the token heartbeat is in use and, if not, why (protocol rule B-1). */
     private static void heartbeat(Logger log, TotemSettings settings) {
         long timeoutMillis = TokenHeartbeat.timeoutMillis(settings);
         if (settings.heartbeatFailuresAllowed() == 0) {

@@ -8,14 +8,16 @@ import java.util.Objects;
 
 /** The protocol counters of one ring member. */
 public final class Statistics {
-    /** The number of failed gather rounds after which a warning is logged (P-3). */
+    /**
+     * A warning is logged after this many membership (gather) rounds have failed to form a ring (protocol rule P-3).
+     */
     public static final int MAX_QUIET_ROUNDS = 3;
 
     public final TokenTimes tokenTimes = new TokenTimes();
     public long messagesDelivered;
     public long tokensReceived;
     public long tokenRetransmits;
-    /** Gather rounds since the last ring was installed (P-3). */
+    /** The number of membership (gather) rounds since the last ring was installed (protocol rule P-3). */
     public int continuousGather;
 
     private final Map<RingCounter, Count> counts = new EnumMap<>(RingCounter.class);

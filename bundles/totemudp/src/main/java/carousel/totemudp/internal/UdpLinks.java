@@ -32,8 +32,8 @@ final class UdpLinks implements Links {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The offsets of the sender and target node ids in the Totem header. Without knet, Corosync leaves the target
-     * uninitialised.
+     * The offsets of the sender and target node ids in the Totem header. The target id is cleared on receipt, because
+     * Corosync leaves it uninitialised when it does not use knet.
      */
     private static final int NODE_OFFSET = 5;
 
@@ -212,7 +212,7 @@ final class UdpLinks implements Links {
             return;
         }
         if (source.equals(addresses.local())) {
-            return; // broadcasts also reach their sender
+            return; // ignore this node's own broadcasts, which the network also returns to it
         }
         Peer peer = peersByAddress.get(source.getAddress());
         if (peer == null && !isOpenToAll) {

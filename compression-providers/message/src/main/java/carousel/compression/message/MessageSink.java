@@ -3,7 +3,10 @@ package carousel.compression.message;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/** An output stream with a size limit. It discards excess bytes instead of throwing; {@link #copyTo} reports that. */
+/**
+ * An output stream with a size limit. It discards excess bytes instead of throwing, and {@link #copyTo} then returns
+ * false.
+ */
 public final class MessageSink extends OutputStream {
     private final MessageBytes bytes = new MessageBytes();
     private byte[] array = {};

@@ -40,7 +40,7 @@ record NativeCode(Set<String> services, String status) {
         return new NativeCode(Set.of(), reason);
     }
 
-    /** Returns the native services among the ciphers and hashes that knet uses. */
+    /** Returns those of knet's ciphers and hashes that Bouncy Castle's native code supports on this CPU. */
     private static Set<String> available() {
         Set<String> services = new HashSet<>();
         if (NativeFeatures.hasAESHardwareSupport() && NativeFeatures.hasCBCHardwareSupport()) {

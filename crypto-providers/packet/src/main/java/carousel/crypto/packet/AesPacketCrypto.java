@@ -60,7 +60,10 @@ public final class AesPacketCrypto implements PacketCrypto {
         }
     }
 
-    /** Encrypts and authenticates packets of equal length. The work arrays use the same layout as the wire. */
+    /**
+     * Encrypts and authenticates several packets of equal length. The temporary arrays hold them in the same layout as
+     * on the wire.
+     */
     private void seal(ByteBuffer plain, int firstAt, int plainBytes, int packets, ByteBuffer sealed) {
         if (closed) {
             throw new IllegalStateException("This crypto configuration is closed.");

@@ -93,7 +93,7 @@ final class HiddenServices implements FindHook, EventListenerHook {
         @Override
         public @Nullable TransportProvider addingService(ServiceReference<TransportProvider> reference) {
             if (!isHidden(reference)) {
-                return null; // This is one of the wrappers.
+                return null; // The service is already a wrapper, not a real transport.
             }
             TransportProvider real = system.getService(reference);
             if (real != null) {

@@ -80,7 +80,7 @@ final class NodeBundles {
                 }
             }
         }
-        Path list = jars.resolve("LIST"); // An upgrade may have left unlisted jars in the directory.
+        Path list = jars.resolve("LIST"); // Names the jars to use; an upgrade may have left old ones.
         try (Stream<Path> files = Files.list(jars)) {
             List<String> listed = Files.exists(list) ? Files.readAllLines(list) : null;
             return of(

@@ -544,7 +544,7 @@ public final class TestCluster implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (UncheckedIOException e) {
-            throw e.getCause(); // The directory changed during the walk.
+            throw e.getCause(); // A file was added or removed while the directory was being listed.
         }
     }
 }

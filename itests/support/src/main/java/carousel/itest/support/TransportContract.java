@@ -214,7 +214,7 @@ public abstract class TransportContract {
                 again[0] = provider.open(loop, address, TransportSettings.DEFAULT, there);
                 return true;
             } catch (IOException e) {
-                return false; // The node also retries, once per second.
+                return false; // The address may still be in use, so retry, as a node would.
             }
         });
         opened.add(again[0]);

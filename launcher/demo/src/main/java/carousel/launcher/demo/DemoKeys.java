@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads keys from a terminal or a pipe. The demo continues at the end of a pipe, but stops when its terminal closes.
+ * Reads keystrokes from a terminal or a pipe. The demo keeps running when a pipe has no more input, but stops when its
+ * terminal closes.
  */
 final class DemoKeys {
     static final String HELP = "k kill a node  c cut a link  p isolate a node  h heal all  q quit";

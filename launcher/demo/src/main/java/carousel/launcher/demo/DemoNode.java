@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 final class DemoNode {
     private static final long STOP_TIMEOUT_SECONDS = 12;
 
-    /** Makes the node ignore Ctrl-C. The demo stops its nodes itself and would report an earlier exit as a failure. */
+    /**
+     * The shell wrapper that makes a node ignore Ctrl-C. The demo stops its nodes itself, and would report a node that
+     * exits earlier as failed.
+     */
     private static final String UNINTERRUPTED = "trap '' INT; exec \"$@\"";
 
     private final Path home;

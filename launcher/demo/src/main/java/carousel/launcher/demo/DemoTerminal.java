@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * started the demo and the {@code stty} processes that JLine needs to restore the terminal.
  */
 final class DemoTerminal implements DemoView {
-    /** Sent directly, because terminfo's "cursor_visible" does not restore the cursor in tmux and screen. */
+    /**
+     * The escape sequence that shows the cursor. Terminfo's "cursor_visible" is not used, because it does not restore
+     * the cursor in tmux and screen.
+     */
     private static final String SHOW_CURSOR = "\u001b[?25h";
 
     private @Nullable Terminal terminal;

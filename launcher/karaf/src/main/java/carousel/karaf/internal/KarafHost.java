@@ -33,7 +33,10 @@ public final class KarafHost implements BundleActivator {
         context.registerService(IntConsumer.class, exit, FrameworkUtil.asDictionary(Map.of("carousel.exit", true)));
     }
 
-    /** Sets a framework property default as a system property, which a running framework falls back on. */
+    /**
+     * Gives a framework property a value unless it has one. The value is set as a system property, because a running
+     * OSGi framework looks there for properties that it lacks.
+     */
     private static void setDefault(BundleContext context, String property, String value) {
         if (context.getProperty(property) == null) {
             System.setProperty(property, value);
@@ -59,6 +62,6 @@ public final class KarafHost implements BundleActivator {
 
     @Override
     public void stop(BundleContext context) {
-        // Keep the properties, because the node may still be running.
+        // Keep the system properties that start() set, because the node may still be running.
     }
 }

@@ -11,7 +11,7 @@ import java.util.zip.ZipFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads whole jars of the class path in advance. The JDK's class loader cannot be made to read them from memory. */
+/** Loads all classes of selected class path jars in advance, so that the node need not read them from disk later. */
 final class ClassPath {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String SUFFIX = ".class";

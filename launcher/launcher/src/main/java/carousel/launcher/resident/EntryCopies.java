@@ -63,9 +63,10 @@ final class EntryCopies {
     }
 
     /**
-     * Copies from a jar without decompressing it.
+     * Copies the entries of a jar into memory without decompressing them.
      *
-     * @throws ZipException if the file is no plain jar; {@link #of} handles ZIP64, comments and prefixes
+     * @throws ZipException if the jar uses ZIP64, has a ZIP comment, or has data before its first entry; use {@link
+     *     #of} for such a jar
      */
     static EntryCopies ofJar(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {

@@ -12,10 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the parts of the JDK that the event loop uses. The JVM reads a class of {@code java.base} with {@code pread}.
+ * Preloads the JDK classes that the event loop uses, so that it does not have to read them from a disk that may be
+ * stalled.
  *
- * <p>Loading the whole module would take too much time and metaspace. Any other class is read from the page cache, in
- * which {@link MappedFiles} keeps it.
+ * <p>Preloading all of {@code java.base} would take too much time and metaspace. The JVM reads the remaining classes on
+ * demand with {@code pread}, and {@link MappedFiles} keeps them in the page cache.
  */
 final class JdkClasses {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
@@ -38,7 +39,7 @@ final class JdkClasses {
             "jdk/internal/ref",
             "sun/security/jca");
 
-    /** By package, the name prefixes of the classes to preload from packages that are not loaded completely. */
+    /** The packages that are preloaded only in part, each with the name prefixes of the classes to preload. */
     private static final Map<String, List<String>> PARTS_OF_PACKAGES = Map.ofEntries(
             Map.entry(
                     "com/sun/crypto/provider",
@@ -108,7 +109,10 @@ final class JdkClasses {
         return false;
     }
 
-    /** Returns whether this is an exception class. The bytecode verifier loads every one that a method catches. */
+    /**
+     * Returns whether the name is that of an exception class. These are preloaded, because the bytecode verifier loads
+     * every exception class that a method catches.
+     */
     private static boolean isThrowable(String name) {
         return name.endsWith("Exception") || name.endsWith("Error");
     }

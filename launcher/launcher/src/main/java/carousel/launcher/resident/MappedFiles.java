@@ -33,8 +33,9 @@ final class MappedFiles {
     private static final long MAX_MAPPING_BYTES = 96 << 20;
 
     /**
-     * The JDK modules that any thread of a running node uses, not only the event loop: a thread that waits for a page
-     * of the JDK cannot reach a safepoint, so the next garbage collection would stop all threads.
+     * The JDK modules to keep in memory: those that any thread of a running node uses. Other threads matter as much as
+     * the event loop, because a thread that waits for a page from disk cannot reach a safepoint, and a garbage
+     * collection would then stall all threads.
      */
     private static final Set<String> MODULES = Set.of(
             "java.base",

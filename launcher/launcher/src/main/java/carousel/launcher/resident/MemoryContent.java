@@ -32,7 +32,10 @@ final class MemoryContent implements Content {
         return new MemoryContent(original, copies == null ? EntryCopies.of(original) : copies);
     }
 
-    /** Copies a jar's entries still compressed. Returns null if that fails or an upgrade has replaced the file. */
+    /**
+     * Copies a jar's entries into memory without decompressing them. Returns null if that fails, or if an upgrade has
+     * replaced the file.
+     */
     private static @Nullable EntryCopies compressedCopies(JarContent jar) {
         try {
             EntryCopies copies = EntryCopies.ofJar(jar.getFile().toPath());
@@ -51,7 +54,7 @@ final class MemoryContent implements Content {
         return bytes != null || isAbsentClass(name) ? bytes : original.getEntryAsBytes(name);
     }
 
-    /** Returns whether an entry that is not in memory cannot be on disk either. That holds for all class files. */
+    /** Returns whether the entry is a class file. All are in memory, so a missing one is not looked up on disk. */
     private static boolean isAbsentClass(String name) {
         return name.endsWith(".class");
     }

@@ -54,7 +54,8 @@ public final class ResidentCode {
     private void finish() {
         loaded.join();
         started = true;
-        mappedFiles.populate(); // Bundles have loaded native libraries in the meantime.
+        // Repeat this to include the native libraries that bundles have loaded since the first call.
+        mappedFiles.populate();
     }
 
     private void bundleChanged(BundleEvent event) {

@@ -27,7 +27,10 @@ final class RunningNodes {
         return startAdvice(System.getProperty("carousel.home"), COPIED_UNIT);
     }
 
-    /** Recommends systemctl if the distribution is the Debian package or {@code unit} starts it; else the scripts. */
+    /**
+     * Returns advice on how to start a node. It recommends systemctl if the distribution in {@code home} is the Debian
+     * package or is started by the systemd unit {@code unit}, and otherwise the start scripts.
+     */
     static String startAdvice(@Nullable String home, Path unit) {
         boolean isService = home != null && (home.equals(PACKAGE_HOME) || starts(unit, home));
         return "start one with " + (isService ? "systemctl start corosync" : "carousel-node or ./carousel start");

@@ -41,7 +41,7 @@ final class ToolRunner {
         return quit && status == INTERRUPTED ? 0 : status;
     }
 
-    /** Returns whether the tool tracks changes. Only then may this client read keys from standard input. */
+    /** Returns whether the tool runs until the user quits it. Only then is standard input watched for the quit key. */
     private static boolean tracksChanges(String tool, List<String> arguments) {
         return tool.equals("cmapctl") && arguments.stream().anyMatch(argument -> argument.matches("-[a-zA-Z]*[tT]"));
     }

@@ -56,7 +56,7 @@ public final class Invoices {
                 archive.write(held.token(), "invoice of " + node.name());
                 System.out.println("wrote " + archive.invoices() + " with token " + held.token());
             }
-            Thread.currentThread().join(); // Keep running, because the other members need a majority.
+            Thread.currentThread().join(); // Keep running, because the other members need this one for a majority.
         }
     }
 }

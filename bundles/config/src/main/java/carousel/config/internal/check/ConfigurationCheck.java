@@ -31,7 +31,10 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the keys of a parsed file in Corosync's order and converts them to typed settings. */
+/**
+ * Validates the keys of a parsed file and converts them to typed settings. The checks run in the same order as
+ * Corosync's.
+ */
 public final class ConfigurationCheck {
     private static final int MAX_LINK_MODE_BYTES = 63;
     private static final int MAX_PMTUD_INTERVAL_SECONDS = 86_400;

@@ -92,7 +92,10 @@ public final class ConfigurationMap {
         return this;
     }
 
-    /** Returns a copy of a map with the ports of the given links. An open link keeps its port across a reload. */
+    /**
+     * Returns a copy of a map in which the port keys show the ports of the given links. A reload needs this, because an
+     * open link keeps its port even if the file specifies a new one.
+     */
     public static NavigableMap<String, CmapValue> withPorts(
             NavigableMap<String, CmapValue> map, SortedMap<Integer, InterfaceConfiguration> links) {
         NavigableMap<String, CmapValue> copy = new TreeMap<>(map);

@@ -64,7 +64,8 @@ public final class CryptoConfiguration {
     }
 
     /**
-     * Reads the key of an unencrypted ring. Only TLS links and satellites need it, so they report a missing key.
+     * Reads the cluster key when the ring is unencrypted. A missing key is not an error here: TLS links and satellites,
+     * which are its only users, report it when they need it.
      *
      * @param authkey the key file if the configuration names none
      */

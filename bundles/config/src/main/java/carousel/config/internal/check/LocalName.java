@@ -16,9 +16,9 @@ public record LocalName(String text, String explanation) {
     }
 
     /**
-     * Returns the specified name or, if it is null, the machine's host name.
+     * Returns the given node name or, if it is null, the machine's host name.
      *
-     * @param effect describes what the option {@code --node NAME} would do
+     * @param effect completes the hint "--node NAME ...", which is shown if the host name is not in the nodelist
      */
     public static LocalName of(@Nullable String given, HostSystem host, String effect) {
         if (given != null) {

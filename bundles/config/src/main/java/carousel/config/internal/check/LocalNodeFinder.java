@@ -43,7 +43,10 @@ final class LocalNodeFinder {
         return found == null ? byResolvedAddresses() : found;
     }
 
-    /** Matches the full host name, and then the name with its last label removed, repeatedly (rules 1 and 2). */
+    /**
+     * Finds the node that has this machine's host name, trying {@code a.b.c}, then {@code a.b}, then {@code a} (config
+     * reference 6, rules 1 and 2).
+     */
     private @Nullable NodeEntry byNameAndItsDomains(String hostName) {
         String name = hostName;
         while (true) {
@@ -57,8 +60,8 @@ final class LocalNodeFinder {
     }
 
     /**
-     * Matches the names and addresses of the local interfaces (rule 4). Skips the reverse lookups if the nodelist has
-     * no host names.
+     * Finds the node that has the name or address of a local interface (config reference 6, rule 4). Skips the reverse
+     * lookups if the nodelist has no host names.
      */
     private @Nullable NodeEntry byInterfaceNames() {
         boolean listHasNames =
@@ -79,7 +82,7 @@ final class LocalNodeFinder {
         return null;
     }
 
-    /** Matches the nodes' resolved addresses against the local addresses (rule 5). */
+    /** Finds the node whose name or address resolves to a local address (config reference 6, rule 5). */
     private @Nullable NodeEntry byResolvedAddresses() {
         Set<InetAddress> local = new HashSet<>(host.localAddresses());
         return first(node -> identifiers(node).stream()

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * cancelled, so a call that times out is abandoned with its thread and does not delay later lookups.
  */
 public final class NameLookup {
-    /** Long enough for a fallback: if the first name server is silent, the second one answers within 10 s. */
+    /** The timeout of name lookups. It allows for the 10 s that the resolver may take to try a second name server. */
     public static final long TIMEOUT_MILLIS = 20_000;
 
     private static final long IDLE_SECONDS = 1;

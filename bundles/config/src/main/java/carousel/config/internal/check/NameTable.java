@@ -24,8 +24,8 @@ public final class NameTable {
     private final Set<InetAddress> missingNames = new LinkedHashSet<>();
 
     /**
-     * Creates a table with the addresses that a running node uses. Changing a single key thus keeps these addresses,
-     * even if the names now resolve differently.
+     * Creates a table with the addresses that a running node uses. When a single configuration key is changed at run
+     * time, the node thus keeps these addresses, even if the host names now resolve differently.
      */
     public static NameTable of(ClusterConfiguration running) {
         NameTable table = new NameTable();

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 
 /** Groups the {@code nodelist.node.N.*} keys into one entry per node. */
 final class NodeEntries {
-    /** Accepts any link number, as Corosync does. Link numbers above 7 are rejected later. */
     private static final Pattern NODE_KEY = Pattern.compile("nodelist\\.node\\.([0-9]{1,9})\\.(.*)");
 
+    /** Matches an address key with any link number, as Corosync does. Link numbers above 7 are rejected later. */
     private static final Pattern RING_ADDRESS = Pattern.compile("ring([0-9]{1,9})_addr");
 
     private NodeEntries() {}

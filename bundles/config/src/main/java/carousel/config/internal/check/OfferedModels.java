@@ -13,7 +13,10 @@ import java.util.TreeSet;
  * other nodes' packets, and disturbs their ring when it tries to join.
  */
 public record OfferedModels(Collection<String> crypto, Collection<String> compression) {
-    /** Adds the models that the running node uses, so that a reload works while their provider is being replaced. */
+    /**
+     * Returns a copy that also contains the models that the running node uses. A reload then does not fail just because
+     * the provider of such a model is being replaced.
+     */
     public OfferedModels withModelsUsedBy(ClusterConfiguration running) {
         List<String> allCrypto = new ArrayList<>(crypto);
         List<String> allCompression = new ArrayList<>(compression);

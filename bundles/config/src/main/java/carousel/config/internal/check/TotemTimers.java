@@ -14,7 +14,10 @@ final class TotemTimers {
     /** The default datagram size for transports that do not fragment. */
     private static final int ETHERNET_MTU_BYTES = 1500;
 
-    /** The smallest packet size that every IP network carries. Less would not hold a large ring's join message. */
+    /**
+     * The minimum MTU: the packet size that every IP network carries. The join message of a large ring would not fit
+     * into a smaller packet.
+     */
     private static final int MIN_NET_MTU_BYTES = 576;
 
     private final ConfigurationKeys keys;
@@ -59,7 +62,8 @@ final class TotemTimers {
         }
         boolean derived = keys.number("totem.token_retransmit", 0) == 0;
         if (derived && tokenRetransmitMillis < MIN_TIMEOUT_MILLIS) {
-            // A token timeout below the minimum has already been reported.
+            // If the token timeout itself is below the minimum, that error has been reported and this one would be
+            // redundant.
             if (tokenMillis >= MIN_TIMEOUT_MILLIS) {
                 problems.invalid("Not appropriate token or token_retransmits_before_loss_const value set");
             }

@@ -28,7 +28,7 @@ public final class Dscp {
         return parse(text).isPresent();
     }
 
-    /** Returns the code point, ignoring case, or 0 if the value is invalid. */
+    /** Parses a DSCP number or name, ignoring case. Returns 0 if the value is invalid. */
     public static int of(String text) {
         return parse(text.toLowerCase(Locale.ROOT)).orElse(0);
     }

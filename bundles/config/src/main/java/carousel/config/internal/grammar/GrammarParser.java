@@ -62,7 +62,7 @@ public final class GrammarParser {
         while (zero < end && content[zero] != 0) {
             zero++;
         }
-        // Corosync reads lines as C strings. A zero byte hides the newline, so it reports the line as too long.
+        // Corosync reports a line with a zero byte as too long, because its C string ends before the newline.
         boolean isTruncated = zero < end && zero > start && !lastLine;
         if (end - start > MAX_LINE_BYTES || isTruncated) {
             reportStructureError("Line too long");
@@ -117,7 +117,8 @@ public final class GrammarParser {
         }
         if (!after.isEmpty()) {
             reportStructureError("Extra characters after opening bracket '{'");
-            // A comment after the brace still opens a section, which is skipped. A brace in a value does not.
+            // For "name { text", skip the section's content up to its closing brace. No section is opened if the brace
+            // is part of a value ("key: a{b") or is closed on the same line.
             if (name.indexOf(':') < 0 && after.indexOf('}') < 0) {
                 open.push(new IgnoredSection(parent.path()));
             }

@@ -8,8 +8,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The keys that some version of Corosync, corosync-qdevice, a management tool such as pcs, or Carousel acts on, by section. X stands for a number,
- * and NAME for a name that the user chooses.
+ * The known keys of corosync.conf, by section. A key is known if some version of Corosync, corosync-qdevice, Carousel
+ * or a management tool such as pcs uses it. In the names, X stands for a number and NAME for a name that the user
+ * chooses.
  */
 final class KnownKeys {
     private static final String HEURISTICS = "quorum.device.heuristics";
@@ -21,13 +22,19 @@ final class KnownKeys {
     /** The load balancer's section. Its own parser reports unknown keys and subsections. */
     private static final String MAGLEV = "maglev";
 
-    /** Sections whose values may be commands or secrets. They are not checked for quotes and comments. */
+    /**
+     * Sections whose values may be commands or secrets. Quotes and {@code #} in these values can be intentional, so
+     * they are not reported as mistakes.
+     */
     private static final Set<String> COMMANDS = Set.of(HEURISTICS, APPLICATION, ENVIRONMENT, MAGLEV);
 
     /** Sections in which users may add keys of their own. */
     private static final Set<String> OPEN = Set.of("nodelist.node", HEURISTICS, ENVIRONMENT, MAGLEV);
 
-    /** Sections of Corosync 1 and 2 that distributions still ship, and the one in which libsam keeps its keys. */
+    /**
+     * Sections that are accepted without checking their keys: obsolete ones from Corosync 1 and 2 that Linux
+     * distributions still ship, and {@code resources.process}, which libsam uses.
+     */
     private static final Set<String> IGNORED = Set.of("service", "aisexec", "amf", "event", "resources.process");
 
     private static final String LOG_TARGETS = "to_stderr to_logfile to_file to_syslog logfile logfile_priority"

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the errors and notes of a configuration, so that all of them are reported together. */
 public final class Problems {
-    /** Limits the memory that is used when the file is not a configuration at all. */
+    /** The maximum number of errors, and of notes. It limits memory use if the file is not a configuration at all. */
     static final int MAX_PROBLEMS = 1000;
 
     private static final String PARSE_ERROR = "parse error in config: ";

@@ -33,7 +33,10 @@ public record Release(Version version, boolean isNamed) {
         return version.compareTo(first) >= 0;
     }
 
-    /** Returns whether encryption is mandatory, as in a standard build of the releases after {@link #NEWEST}. */
+    /**
+     * Returns whether this Corosync release requires encryption. Standard builds of releases newer than {@link #NEWEST}
+     * do.
+     */
     public boolean requiresEncryption() {
         return version.compareTo(NEWEST) > 0;
     }

@@ -4,9 +4,9 @@ import java.lang.module.ModuleDescriptor.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A check that Corosync added in some release, rejecting input that it accepted before. A violation is an error if the
- * file selects that release or a later one. If the file selects no release it is only a warning, because nodes have
- * started with such files.
+ * A configuration check that Corosync added in some release, and that rejects input it accepted before. A violation is
+ * an error if {@code totem.corosync_release} names that release or a later one. Without that key it is only a warning,
+ * so that existing files keep working.
  *
  * @param errorMessage Corosync's error message
  * @param remark how this node interprets the input; empty if that is the same as before

@@ -43,7 +43,7 @@ final class SpellingCheck {
         return path + " is unknown to Corosync" + (place == null ? " and has no effect" : "; " + place);
     }
 
-    /** Returns a hint that names the key's section, or null if no section or more than two have the key. */
+    /** Returns a hint that names the section in which a key belongs, or null unless one or two sections have it. */
     private static @Nullable String placementHint(String key) {
         List<String> owners = KnownKeys.sectionsWith(key);
         return owners.isEmpty() || owners.size() > 2 ? null : belongsInMessage(key, owners);

@@ -52,8 +52,8 @@ final class JvmHostNames implements HostNames {
     }
 
     /**
-     * Copies an address without its host name, so that a name lookup queries the resolver and the address prints as a
-     * number.
+     * Returns a copy of the address without its stored host name. The copy prints as a numeric address, and asking for
+     * its name does a real reverse lookup.
      */
     static InetAddress withoutName(InetAddress address) throws UnknownHostException {
         return address instanceof Inet6Address six && six.getScopeId() != 0

@@ -16,8 +16,9 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 
 /**
- * Finds users' services that have the id of a configured built-in service. The ids are read from the class files,
- * because a check must not run deployed code. An id that is not a constant is found only by the running node.
+ * Finds user-supplied cluster services whose id clashes with that of a configured built-in service. The ids are read
+ * from the class files, because {@code carousel check} must not run deployed code. If a service computes its id, only
+ * the running node can detect the clash.
  */
 public final class ServiceIds {
     private static final int MAX_CLASS_BYTES = 1 << 20;
@@ -61,7 +62,10 @@ public final class ServiceIds {
         return ids;
     }
 
-    /** Returns the constant that the class's {@code int id()} returns; empty for a LocalService (JVMS 4.1). */
+    /**
+     * Parses a class file (JVMS 4.1) and returns the constant that its method {@code int id()} returns. The result is
+     * empty if there is no such constant or the class is a LocalService.
+     */
     private static OptionalInt constantId(byte[] classFile) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(classFile));
         in.skipNBytes(8); // magic and version

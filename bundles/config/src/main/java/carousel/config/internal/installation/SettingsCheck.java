@@ -97,7 +97,7 @@ public final class SettingsCheck {
                 .forEach(option -> properties.put(option.group(1), option.group(2)));
     }
 
-    /** Returns null if the file does not exist or cannot be read. */
+    /** Reads a settings file and records its mistakes. Returns null if the file does not exist or cannot be read. */
     private @Nullable SettingsFile read(Path file) {
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return null;
@@ -144,8 +144,9 @@ public final class SettingsCheck {
     }
 
     /**
-     * Guesses by name whether a third-party bundle reads this configuration PID, because managed services declare their
-     * PIDs nowhere. Carousel's own PIDs never match.
+     * Guesses from a third-party bundle's symbolic name whether it reads the configuration with this PID. A guess is
+     * needed because a {@code ManagedService} does not declare its PID in the jar. Returns false for Carousel's own
+     * PIDs.
      */
     private static boolean isNamedAfter(String pid, BundleJar bundle) {
         String name = bundle.symbolicName();

@@ -186,7 +186,10 @@ public final class ConfigurationComparison {
         return List.copyOf(changes);
     }
 
-    /** Returns the interface name of a link-local address, which address comparison ignores. */
+    /**
+     * Returns the network interface of this node's address on a link, if that address is link-local. It must be
+     * compared separately, because {@code InetAddress.equals} ignores it.
+     */
     private static String interfaceOf(ClusterConfiguration configuration, int link) {
         InetAddress own = configuration.local().addresses().get(link);
         return own == null ? "" : AddressText.interfaceOf(own);

@@ -44,7 +44,10 @@ public record Action(Kind kind, int node, String subject) {
         }
     }
 
-    /** A confirmed action with the requesting user and address, as authenticated by the node that serves the page. */
+    /**
+     * A confirmed action together with the user who requested it and that user's address. The node that serves the web
+     * page has authenticated the user.
+     */
     public record Signed(
             Confirmed confirmed, @SerializedName("who") String user) {}
 

@@ -155,8 +155,8 @@ public final class ActionPlanner {
     }
 
     /**
-     * Returns whether the token may time out before the peers stop using this link. They use it until its heartbeats
-     * time out, which takes up to ten times longer on a link that has just come up.
+     * Returns whether disabling this link could cause a token timeout. The peers keep using the link until its
+     * heartbeats time out, which takes up to ten times longer if the link has just come up.
      */
     private boolean isFailureDetectedLate(LinkStatus link) {
         InterfaceConfiguration settings = configuration.interfaces().get(link.linkNumber());
@@ -190,7 +190,10 @@ public final class ActionPlanner {
                 + ". Stop the node instead.");
     }
 
-    /** Predicts quorum without this node. While a ring is forming, the votes may include a node that has left. */
+    /**
+     * Predicts whether the other nodes keep quorum without this node. Makes no prediction while a ring is forming,
+     * because the known votes may then include a node that has left.
+     */
     private Votes.Outcome withoutThisNode() {
         return status.synchronised() && status.ring().state() == RingState.OPERATIONAL
                 ? votes.without(status.nodeId())

@@ -91,7 +91,10 @@ final class StopWarning {
                 .toList();
     }
 
-    /** Lists the connected clients by name only. Changing process ids would invalidate the impact preview. */
+    /**
+     * Lists the connected clients by name. Process ids are omitted, because the warning must still read the same when
+     * the user confirms it.
+     */
     private static String connectedClients(NodeServices services) {
         try {
             List<String> clients =
@@ -105,7 +108,10 @@ final class StopWarning {
         }
     }
 
-    /** Joins at most {@link #MAX_NAMES} names, because the browser returns the text in a size-limited request. */
+    /**
+     * Lists at most {@link #MAX_NAMES} names. The browser sends the warning back to confirm it, and that request has a
+     * size limit.
+     */
     private static String names(Collection<String> all) {
         Set<String> distinct = new TreeSet<>(all);
         return distinct.isEmpty()

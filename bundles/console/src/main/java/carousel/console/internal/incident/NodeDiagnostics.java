@@ -55,7 +55,10 @@ public final class NodeDiagnostics {
         this.details = details;
     }
 
-    /** Returns a chunk. Offset 0 starts a new collection. A chunk shorter than {@link #CHUNK_BYTES} is the last one. */
+    /**
+     * Returns a chunk of this node's diagnostics archive. Offset 0 builds a new archive. A chunk shorter than {@link
+     * #CHUNK_BYTES} is the last one.
+     */
     public synchronized byte[] chunk(int requesterNodeId, int offset) {
         byte[] archive = offset == 0 ? pack() : packed.get(requesterNodeId);
         if (archive == null || offset < 0 || offset > archive.length) {
@@ -131,7 +134,10 @@ public final class NodeDiagnostics {
         Files.copy(services.stateDirectory().resolve("carousel.log"), out);
     }
 
-    /** Copies a new flight recorder dump, made in a temporary directory to keep any crash dump linked. */
+    /**
+     * Copies a new flight recorder dump. The dump is made in a temporary directory, because in the state directory it
+     * would replace the link {@code fdata}, which may point to a crash dump.
+     */
     private void flightData(OutputStream out) throws IOException {
         Path directory = Files.createTempDirectory(services.stateDirectory(), "evidence");
         try {

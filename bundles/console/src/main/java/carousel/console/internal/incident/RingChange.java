@@ -119,7 +119,10 @@ record RingChange(long epochMicros, List<Row> rows) {
         return new Row(event.epochMillis() * 1000 + 999, observer, null, event.text(), 0, Set.of(), 1);
     }
 
-    /** Merges duplicate records into rows. Skips events before the first datagram; the timeline shows those. */
+    /**
+     * Merges the nodes' records of the same datagram or event into one row. Omits events before the first datagram,
+     * because the incident's timeline already lists them.
+     */
     private static List<Row> fold(Stream<Observation> observations) {
         Map<Subject, List<Observation>> same = observations
                 .dropWhile(one -> one.row().kind() == null)

@@ -76,7 +76,8 @@ final class SecretFilter {
                 .filter(url -> url.group(1) != null)
                 .forEach(url -> remember(url.group(1).substring(url.group(1).indexOf(':') + 1)));
         if (COMMAND_LINE.matcher(key).matches()) {
-            // Mask each argument too, because applications print rejected ones. Options and paths stay readable.
+            // Also mask each argument separately, because applications often print an argument that they reject.
+            // Options and paths are not masked.
             WORD_SEPARATOR
                     .splitAsStream(value)
                     .skip(key.endsWith("command") || key.endsWith("health") ? 1 : 0)
@@ -127,7 +128,10 @@ final class SecretFilter {
         };
     }
 
-    /** Masks only the event messages, because a secret might also match a number or a name in the JSON. */
+    /**
+     * Masks secrets in the event messages only. Masking the whole JSON could corrupt a number or field name that
+     * happens to match a secret.
+     */
     private byte[] maskEvents(byte[] json) {
         NodeReport.Details details = JsonBytes.read(json, NodeReport.Details.class);
         List<Timeline.Event> events = details.events().stream()

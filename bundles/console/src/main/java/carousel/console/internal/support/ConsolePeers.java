@@ -71,7 +71,10 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
     private final PendingRequests<Integer, Response> calls = new PendingRequests<>(Runnable::run);
     private final CompletableFuture<CpgSession> session = new CompletableFuture<>();
 
-    /** @param firstNumber higher than the call numbers of any previous instance, whose responses may still arrive */
+    /**
+     * @param firstNumber where the numbering of requests starts. It must exceed the numbers that this node used before
+     *     its console restarted, because responses to those requests may still arrive
+     */
     public ConsolePeers(Handler handler, Executor handlerThreads, long firstNumber) {
         this.handler = handler;
         this.handlerThreads = handlerThreads;
@@ -96,7 +99,10 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         return send(kind, ALL, 0, body);
     }
 
-    /** Calls a node and waits for its response. A call to this node is handled directly, so it works without a ring. */
+    /**
+     * Sends a request to a node's console and waits for the response. A request to this node is handled directly, so it
+     * works without a ring.
+     */
     public byte[] call(int nodeId, Kind kind, byte[] body) {
         if (nodeId == self()) {
             return handler.handle(nodeId, kind, body);

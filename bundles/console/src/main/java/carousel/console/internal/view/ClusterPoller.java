@@ -27,11 +27,14 @@ import org.slf4j.LoggerFactory;
 public final class ClusterPoller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final long PERIOD_MILLIS = 1000;
-    /** How long to wait for reports before publishing. Later ones appear in the next view. */
+    /**
+     * How long to wait for the other nodes' reports before publishing a view. Later reports appear in the next view.
+     */
     private static final long PUBLISH_DELAY_MILLIS = 50;
     /**
-     * Limits polls and reports to one every two seconds, however many browsers are open in the cluster. Each message
-     * makes an idle token rotate, which costs more than all the other work.
+     * The minimum interval between polls, and between responses to polls, however many browsers are open. With the
+     * one-second period, this gives one poll every two seconds. Polls are limited because each message makes the token
+     * of an idle ring rotate, which costs more than the console's other work.
      */
     private static final long MIN_POLL_INTERVAL_MILLIS = 1500;
 
@@ -118,7 +121,7 @@ public final class ClusterPoller implements AutoCloseable {
                 Health.of(Blocking.result(Diagnosis.of(services.node())))));
     }
 
-    /** Handles a poll from a node that has a page open. */
+    /** Handles a request for a report from a node whose console is open in a browser. */
     public void pollReceived() {
         pollReceivedMillis = clock.millis();
         if (!reportWanted.getAndSet(true)) {
@@ -148,7 +151,10 @@ public final class ClusterPoller implements AutoCloseable {
         }
     }
 
-    /** Returns the revision in another node's latest report. */
+    /**
+     * Returns the revision in another node's latest report. The revision changes whenever that node's details should be
+     * fetched again.
+     */
     public Optional<Long> revisionOf(int nodeId) {
         return Optional.ofNullable(received.get(nodeId)).map(one -> one.report().revision());
     }

@@ -25,7 +25,8 @@ record ConnectionLimiter(int port) implements ConnectorFactory {
                 NetworkConnectionLimit limit = new NetworkConnectionLimit(MAX_CONNECTIONS, connector);
                 limit.setEndPointIdleTimeout(CROWDED_IDLE_MILLIS);
                 carrier.addManaged(limit);
-                // Add the listener directly: a connector finds listeners only when it starts, and it already has.
+                // Add the limit to the selector directly. A connector picks up listeners only when it starts, and this
+                // one is already running.
                 network.getSelectorManager().addEventListener(limit);
             }
         }

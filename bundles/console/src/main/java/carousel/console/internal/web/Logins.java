@@ -36,7 +36,8 @@ public final class Logins {
 
     private final Map<String, Account> accounts;
     private final InstantSource clock;
-    // Both maps are keyed by the hash of the secret, so that lookup timing reveals nothing.
+    // Both maps are keyed by the hash of the ticket or session token, so that the timing of a lookup reveals nothing
+    // about these secrets.
     private final Map<String, Grant> tickets = new LinkedHashMap<>();
     private final Map<String, Grant> sessions = new LinkedHashMap<>();
 

@@ -63,7 +63,8 @@ public final class WebServer implements AutoCloseable {
             stop();
             throw new ConsoleException("Jetty cannot listen at " + url + ": " + e.getMessage());
         }
-        // Register the limiter only now: its dummy connector would make a failed server look as if it listened.
+        // Register the connection limiter only after checking that the server listens. The limiter adds a dummy
+        // connector, which would make that check pass even if the server had failed.
         connectionLimiter = context.registerService(ConnectorFactory.class, new ConnectionLimiter(port), null);
     }
 
@@ -98,8 +99,8 @@ public final class WebServer implements AutoCloseable {
         if (keystore == null) {
             properties.put("org.osgi.service.http.port", port);
         } else {
-            // RequestAuthenticator checks the host instead. Jetty would reject IP addresses and localhost, which an SSH
-            // tunnel needs.
+            // Turn off Jetty's host name check, because it rejects IP addresses and localhost, which SSH tunnels use.
+            // RequestAuthenticator checks the host name instead.
             properties.put(HTTPS + "ssl.sni.hostCheck", false);
             properties.put("org.osgi.service.http.port.secure", port);
             properties.put(HTTPS + "keystore", keystore.toString());

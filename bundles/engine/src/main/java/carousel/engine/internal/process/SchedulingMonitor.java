@@ -33,7 +33,10 @@ public final class SchedulingMonitor {
         timer = loop.newTimer(this::check);
     }
 
-    /** Sets the token timeout. Restarts the timer, whose old interval could otherwise be mistaken for a pause. */
+    /**
+     * Sets the token timeout, and restarts the check timer if it has changed. Otherwise the timer's old, longer
+     * interval could be reported as a scheduling pause.
+     */
     public void setTokenMillis(long millis) {
         boolean isOther = tokenMillis != millis;
         tokenMillis = millis;

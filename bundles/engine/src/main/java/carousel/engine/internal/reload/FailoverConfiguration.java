@@ -81,8 +81,8 @@ final class FailoverConfiguration {
     }
 
     /**
-     * Returns the cluster's total votes, including a quorum device. Overestimates if in doubt, because nodes with more
-     * than half of this total must be quorate even without the device.
+     * Returns the cluster's total votes, including those of a quorum device. If the settings disagree, the higher total
+     * is used, so that any nodes with more than half of it are sure to be quorate, even without the device's vote.
      */
     private static int expectedVotes(QuorumConfiguration quorum, Map<Integer, Integer> votes) {
         long total = votes.values().stream().mapToLong(Integer::longValue).sum();

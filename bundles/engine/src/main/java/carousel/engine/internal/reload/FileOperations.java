@@ -24,9 +24,12 @@ public final class FileOperations {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final long IDLE_SECONDS = 5;
 
-    /** How long the event loop waits, as a divisor of the token timeout. A reload's waits total less than one. */
+    /**
+     * How long the event loop waits for an operation: the token timeout divided by the given number. All waits of one
+     * reload together stay below the token timeout.
+     */
     enum Wait {
-        /** For reading corosync.conf and the key. A node that misses a key change drops out of the ring. */
+        /** For reading corosync.conf and the cluster key, because a node that gets the key late leaves the ring. */
         LONG(2),
         SHORT(5);
 

@@ -20,7 +20,10 @@ public final class LogChanges implements RunningConfiguration.Log {
         this.targets = targets;
     }
 
-    /** Applies the settings. Throws if they fail while the event loop still waits; a later failure is only logged. */
+    /**
+     * Applies the logging settings on another thread, and waits briefly for the result. A failure during that wait is
+     * thrown; a later failure is only logged.
+     */
     @Override
     public void apply(LoggingConfiguration settings) throws IOException {
         CompletableFuture<LoggingConfiguration> applied =

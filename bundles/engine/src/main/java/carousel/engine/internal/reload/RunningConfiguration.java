@@ -141,7 +141,7 @@ public final class RunningConfiguration {
             changeRing(change, undo);
             changeHandle(change.running().knet(), change.next().knet(), undo);
             changeLinks(change, undo);
-            changeLog(change); // comes last, so it needs no rollback
+            changeLog(change); // This is the last step, so it never has to be rolled back.
         } catch (IllegalArgumentException | IOException e) {
             undo.forEach(Runnable::run);
             String text = String.valueOf(e.getMessage());
@@ -190,7 +190,10 @@ public final class RunningConfiguration {
         cryptoChange = new CryptoChange(cryptoSlot, slot, next);
     }
 
-    /** Starts to accept packets encrypted with a new key, before the rest of the change has been checked. */
+    /**
+     * Starts to accept packets encrypted with the key of a pending reload, before the rest of the new configuration has
+     * been checked.
+     */
     void expectKey(@Nullable CryptoSettings next) {
         if (next == null
                 || cryptoChange != null
@@ -233,7 +236,8 @@ public final class RunningConfiguration {
             knet.useCrypto(move.to());
             cryptoSlot = move.to();
             if (!Objects.equals(move.next(), current.knet().crypto())) {
-                // The key is activated although its reload still waits for host name resolution.
+                // The reload that contains this key is still waiting for host name resolution, so record the key in the
+                // running configuration now.
                 current = current.withKnet(current.knet().withCrypto(move.next()));
             }
         }
@@ -311,7 +315,9 @@ public final class RunningConfiguration {
             NodeConfiguration peer = after.get(link.nodeId());
             if (peer != null && link.nodeId() != change.next().local().nodeId()) {
                 changeLink(change, link, before.get(link.nodeId()), peer, undo);
-            } // Skips removed nodes, and this node, whose sockets open and close with the links to its peers.
+            // Removed nodes are skipped. So is this node, because its sockets open and close together with the links to
+            // its peers.
+            }
         }
     }
 

@@ -71,7 +71,10 @@ final class DatagramHead {
         datagram.get(datagram.position(), bytes, 0, length);
     }
 
-    /** Converts the bytes to a readable record. {@code zero} is the wall-clock time of the event loop clock's 0. */
+    /**
+     * Converts the recorded bytes to a readable record. {@code zero} is the wall-clock time at which the event loop's
+     * clock was 0.
+     */
     RingDatagram describe(Instant zero) {
         return new RingDatagram(
                 ChronoUnit.MICROS.between(Instant.EPOCH, zero.plusNanos(nanos)), sent, peerNodeId, kind, text());

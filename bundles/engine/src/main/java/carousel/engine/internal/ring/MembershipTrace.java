@@ -16,7 +16,10 @@ public final class MembershipTrace {
     static final int MAX_KEPT = 2048;
 
     private final EventLoop loop;
-    /** The last few datagrams, in case a membership change follows. The objects are reused until then. */
+    /**
+     * The last few datagrams, which move to {@link #kept} if a membership change follows. Otherwise the objects are
+     * reused for newer datagrams.
+     */
     private final Deque<DatagramHead> recent = new ArrayDeque<>();
     /** The datagrams of past membership changes. The objects never change again, so other threads may read them. */
     private final Deque<DatagramHead> kept = new ArrayDeque<>();

@@ -39,7 +39,10 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int LENGTH = Long.BYTES;
 
-    /** The amount added to the ring sequence before it is stored. Each new ring uses up 4. */
+    /**
+     * The file stores the ring sequence plus this margin, so that the next rings need not wait for the disk. Each new
+     * ring advances the sequence by 4.
+     */
     static final long RESERVED_SEQUENCES = 400;
 
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
@@ -111,7 +114,8 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     }
 
     /**
-     * Stores the sequence in the background. Waits for the disk only if the stored number is lower than this one.
+     * Stores the ring sequence, plus a margin, in the background. Waits for the write only if the number on disk is
+     * lower than {@code ringSequence}.
      *
      * @throws IOException if the write fails during that wait
      */

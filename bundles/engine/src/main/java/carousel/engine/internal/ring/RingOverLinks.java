@@ -25,8 +25,8 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
     /**
-     * The size that fills 44 packets at an MTU of 1500 with the largest encryption overhead. The kernel sends up to 64
-     * KiB of packets in one system call, so a longer datagram would need a second call on every node.
+     * The datagram size that the kernel can still send in one system call (64 KiB): 44 packets at an MTU of 1500 with
+     * the largest encryption overhead. A longer datagram would need a second call.
      */
     private static final int PREFERRED_DATAGRAM_BYTES = 58 << 10;
 

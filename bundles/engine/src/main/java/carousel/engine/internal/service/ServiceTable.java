@@ -55,12 +55,15 @@ public final class ServiceTable {
         return service instanceof LocalService ? FIRST_LOCAL_SLOT + service.id() : service.id();
     }
 
-    /** Returns a live view of the attached services by {@link #slot}. */
+    /** Returns a live view of the attached services, keyed by their table index ({@link #slot}). */
     public SortedMap<Integer, ClusterService> bySlot() {
         return Collections.unmodifiableSortedMap(services);
     }
 
-    /** Returns the service names by id. If two share an id, the {@link LocalService} is listed by its {@link #slot}. */
+    /**
+     * Returns the service names by id. A {@link LocalService} that shares its id with another service is listed under
+     * its table index ({@link #slot}) instead.
+     */
     public SortedMap<Integer, String> names() {
         TreeMap<Integer, String> names = new TreeMap<>();
         services.forEach(
@@ -124,7 +127,10 @@ public final class ServiceTable {
         return true;
     }
 
-    /** Removes and returns the first service that is waiting for this slot, or null. */
+    /**
+     * Removes and returns the first service that is waiting for this table index to become free, or null if there is
+     * none.
+     */
     public @Nullable ClusterService takeWaiting(int slot) {
         for (ClusterService service : waiting) {
             if (slot(service) == slot) {
@@ -164,7 +170,10 @@ public final class ServiceTable {
         LOG.info(Priority.NOTICE, "Service engine unloaded: {}", service.description());
     }
 
-    /** Delivers a message to the service in its header, or drops it if that service is not attached (totem-wire 12). */
+    /**
+     * Delivers a message to the service that its header names. Drops the message if that service is not attached
+     * (totem-wire 12).
+     */
     public void deliver(int senderNodeId, ByteBuffer message) {
         int length = message.remaining();
         int size = length < RequestHeader.LENGTH ? 0 : RequestHeader.size(message);
@@ -242,7 +251,8 @@ public final class ServiceTable {
     }
 
     /**
-     * Calls a service and logs its failure. It may be third-party code, or its bundle may be stopping.
+     * Calls a service and logs any failure instead of throwing it, because the service may be third-party code or its
+     * bundle may be stopping.
      *
      * @return whether the call returned normally
      */

@@ -38,11 +38,14 @@ public final class Synchronisation {
     enum Phase {
         /** No round is running. */
         IDLE,
-        /** The members exchange their lists of services (S-2, S-3). */
+        /** The members exchange their lists of services (protocol rules S-2, S-3). */
         SERVICE_BUILD,
-        /** The current service sends its messages (S-4). */
+        /** The service that is being synchronised sends its state (protocol rule S-4). */
         PROCESS,
-        /** The members exchange barriers for the current service (S-5). */
+        /**
+         * Each member sends a barrier message for the current service and waits for those of all others (protocol rule
+         * S-5).
+         */
         BARRIER
     }
 
@@ -74,7 +77,9 @@ public final class Synchronisation {
         warningTimer = loop.newTimer(this::warn);
     }
 
-    /** Returns whether the services are synchronised for the current ring, so that clients may send (rule S-6). */
+    /**
+     * Returns whether the services are synchronised for the current ring, so that clients may send (protocol rule S-6).
+     */
     public boolean isComplete() {
         return complete && phase == Phase.IDLE;
     }
@@ -144,12 +149,15 @@ public final class Synchronisation {
         ServiceTable.guarded(service, ClusterService::synchronised);
     }
 
-    /** Removes a detached service. A running synchronisation still sends the barrier message for that service. */
+    /**
+     * Removes a detached service. If a synchronisation is running, this node still sends that service's barrier
+     * message, because the other members wait for it.
+     */
     public void forget(ClusterService service) {
         localServices.remove(ServiceTable.slot(service), service);
     }
 
-    /** Handles a message of the group {@code sync}. */
+    /** Handles a synchronisation message: a member's list of services, or its barrier message. */
     public void received(int senderNodeId, ByteBuffer message) {
         if (!SyncMessages.isWellFormed(message)) {
             LOG.warn(
@@ -157,7 +165,7 @@ public final class Synchronisation {
             return;
         }
         if (phase == Phase.IDLE || !SyncMessages.ring(message).equals(ring) || !members.contains(senderNodeId)) {
-            return; // left over from an earlier ring (S-3, S-5)
+            return; // The message belongs to an earlier ring (protocol rules S-3, S-5).
         }
         if (RequestHeader.id(message) == SyncMessages.SERVICE_BUILD) {
             if (phase == Phase.SERVICE_BUILD) {
@@ -211,7 +219,9 @@ public final class Synchronisation {
     private boolean processCurrent() {
         ClusterService service = localServices.get(order.get(current));
         if (service == null) {
-            return true; // only other nodes run this service, so this node just sends the barrier (S-8)
+            // Only other nodes run this service, so this node has no state to send before its barrier message (protocol
+            // rule S-8).
+            return true;
         }
         processing = true;
         try {

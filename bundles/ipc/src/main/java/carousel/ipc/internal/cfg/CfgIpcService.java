@@ -32,7 +32,7 @@ public final class CfgIpcService implements IpcService {
         wireVersion = node.configuration().thenApply(configuration -> wireVersion(configuration.keys()));
     }
 
-    /** Returns the knet protocol version that Corosync reports in the release {@code totem.corosync_release}. */
+    /** Returns the knet protocol version that the Corosync release named in {@code totem.corosync_release} reports. */
     static byte wireVersion(Map<String, String> keys) {
         String release = keys.get("totem.corosync_release");
         return (byte)

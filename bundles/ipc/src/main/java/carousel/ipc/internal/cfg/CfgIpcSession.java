@@ -17,7 +17,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** One client's cfg connection. A client that tracks cfg gets a vote before the node shuts down. */
+/**
+ * One client's cfg connection. A client that has called {@code corosync_cfg_trackstart} is asked for its consent before
+ * the node shuts down.
+ */
 final class CfgIpcSession implements IpcSession, ShutdownListener {
     private static final int STATUS_VERSION = 1;
 
@@ -31,7 +34,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
     private @Nullable CompletableFuture<Boolean> pendingVote;
     /** Whether the client vetoed the latest shutdown request. */
     private boolean vetoed;
-    /** The client's own pending shutdown request, which counts as its consent. */
+    /** The shutdown that this client has requested, while it is pending. The client counts as agreeing to it. */
     private @Nullable CompletableFuture<Void> shutdown;
 
     CfgIpcSession(Cfg cfg, CompletableFuture<Integer> nodeId, CompletableFuture<Byte> wireVersion, IpcClient client) {
@@ -114,7 +117,10 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
         return replies.now(Messages.error(CfgResponses.SHUTDOWN, CorosyncStatus.INVALID_PARAM));
     }
 
-    /** Notifies the requesting client if the shutdown vote timed out. Clients that failed to vote get no event. */
+    /**
+     * Notifies this client if the vote on the shutdown that it requested has timed out. The clients that failed to vote
+     * are not notified.
+     */
     private void shutdownCompleted(ShutdownMode mode, @Nullable Throwable failure) {
         shutdown = null;
         if (track != null && isTimeout(failure)) {

@@ -68,7 +68,10 @@ final class CfgResponses {
     private static final int AF_INET6 = 10;
     private static final int ADDRESS_BYTES = 16;
 
-    /** The size of a response with one field. Errors use it too, in place of a longer response. */
+    /**
+     * The size of a response with one field. An error response also has this size if the successful response would be
+     * longer.
+     */
     private static final int SHORT_BYTES = 32;
 
     private CfgResponses() {}

@@ -54,9 +54,10 @@ final class CmapResponses {
     private CmapResponses() {}
 
     /**
-     * Builds the response to a get. It always has the capacity that the client requested, even if the value is shorter.
+     * Builds the response to a get request. Its value field has the size that the client requested, even if the value
+     * is shorter.
      *
-     * @param capacityBytes the requested capacity, or 0 if the client only wants the length and type
+     * @param capacityBytes the requested size, or 0 if the client only wants the length and type
      */
     static ByteBuffer value(CmapValue value, int capacityBytes) {
         byte[] bytes = ValueBytes.of(value);

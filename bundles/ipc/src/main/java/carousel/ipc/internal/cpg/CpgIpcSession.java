@@ -53,7 +53,10 @@ final class CpgIpcSession implements IpcSession {
     private State state = State.UNJOINED;
     private @Nullable Membership membership;
     private @Nullable LongMessage longMessage;
-    /** Whether the fragmented message being received must fail: the group changed, or its memory was revoked. */
+    /**
+     * Whether the fragmented message being received must fail, because the group changed or the memory reserved for the
+     * message was revoked.
+     */
     private boolean longMessageInterrupted;
 
     CpgIpcSession(
@@ -181,7 +184,7 @@ final class CpgIpcSession implements IpcSession {
         }
     }
 
-    /** Multicasts a message from a zero-copy buffer. Unlike an ordinary multicast, it has a response. */
+    /** Multicasts a message from a zero-copy buffer. Unlike with an ordinary multicast, the client gets a response. */
     private Progress execute(ByteBuffer request) {
         ByteBuffer shared = zeroCopy.request(CpgRequests.zeroCopyAddress(request));
         if (shared == null) {
@@ -192,7 +195,10 @@ final class CpgIpcSession implements IpcSession {
                 : respond(CpgResponses.ok(CpgResponses.MULTICAST));
     }
 
-    /** Adds a fragment, and multicasts the message once it is complete. The last fragment's response has the result. */
+    /**
+     * Adds a fragment, and multicasts the message once it is complete. The response to the last fragment reports
+     * whether the multicast succeeded.
+     */
     private Progress part(ByteBuffer request) {
         Membership joined = membership;
         if (joined == null || state != State.JOINED) {
@@ -201,8 +207,8 @@ final class CpgIpcSession implements IpcSession {
         }
         int type = CpgRequests.partType(request);
         if (type == CpgRequests.FIRST && client.isCongested()) {
-            // Delaying the response could deadlock, because the waiting client may itself be the slow reader. Only a
-            // first fragment is rejected: rejecting a later one makes libcpg restart the message.
+            // Reject instead of delaying the response: this client may be the slow reader, and it cannot read while it
+            // waits. Only a first fragment is rejected, because rejecting a later one makes libcpg restart the message.
             return respond(CpgResponses.error(CpgResponses.PART, CorosyncStatus.TRY_AGAIN));
         }
         ByteBuffer bytes = CpgRequests.part(request);

@@ -44,7 +44,7 @@ final class CpgRequests {
     static final int ZERO_COPY_EXECUTE = 11;
     static final int PART = 12;
 
-    /** Join flag: send the client the current ring after its own join. */
+    /** A flag of the join request: send the client the current ring once it has joined the group. */
     static final int CURRENT_RING = 1;
 
     /** Iteration over the names of groups. */
@@ -56,7 +56,7 @@ final class CpgRequests {
 
     /** Offset of the data in a multicast request. */
     static final int MULTICAST_BYTES = 40;
-    /** Offset of the data in a part request. */
+    /** Offset of the data in a request that carries one fragment (part) of a long message. */
     static final int PART_BYTES = 56;
 
     /** The position of a fragment in a long message: first, continued or last. */
@@ -145,7 +145,7 @@ final class CpgRequests {
         return request.getInt(PART_TYPE);
     }
 
-    /** Returns the data of a part request, or null if the length field exceeds the request. */
+    /** Returns the message fragment that a request carries, or null if the length field exceeds the request. */
     static @Nullable ByteBuffer part(ByteBuffer request) {
         return data(request, PART_BYTES, request.getInt(PART_LENGTH));
     }

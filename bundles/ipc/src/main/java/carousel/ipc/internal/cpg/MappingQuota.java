@@ -24,8 +24,8 @@ final class MappingQuota {
     }
 
     /**
-     * Creates a quota of a quarter of {@code vm.max_map_count}. That file must be read in one call, because the kernel
-     * reports end of file to any read that starts after the first byte.
+     * Creates a quota of a quarter of {@code vm.max_map_count}. The limit's file in /proc must be read in one call,
+     * because the kernel reports end of file to any read that does not start at the first byte.
      */
     static MappingQuota ofSystem() {
         try (BufferedReader limit = Files.newBufferedReader(LIMIT)) {

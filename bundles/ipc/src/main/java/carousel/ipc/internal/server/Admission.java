@@ -86,7 +86,10 @@ final class Admission {
         Futures.logFailureAtDebug(decided, LOG, "Admitting a client");
     }
 
-    /** Returns whether the node has completed its first ring synchronisation. Later ones do not keep clients out. */
+    /**
+     * Returns whether the node has completed its first ring synchronisation. Clients may connect during later
+     * synchronisations.
+     */
     private CompletableFuture<Boolean> synchronisedOnce() {
         return ready ? CompletableFuture.completedFuture(true) : synchronised.get();
     }

@@ -14,8 +14,8 @@ record BacklogLimits(long clientBytes, long totalBytes) {
     static final String TOTAL_PROPERTY = "carousel.ipc.total-backlog-mib";
 
     /**
-     * The defaults allow for Proxmox's pmxcfs, which sends up to 128 MiB before it reads. Senders are slowed once a
-     * backlog reaches 3/4 of the client limit.
+     * The default limits. They are large enough for Proxmox's pmxcfs, which sends up to 128 MiB before it reads any
+     * events.
      */
     static final BacklogLimits DEFAULTS = new BacklogLimits(256L << 20, 512L << 20);
 

@@ -5,11 +5,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Briefly polls the shared memory of a client that sends its requests back to back. The node then sees the next request
- * without being woken by the kernel; the two wake-ups are most of the cost of a call. Polling continues only while the
- * client keeps up the pace, and the event loop's other tasks run between polls. Use it on the event loop only.
+ * without being woken by the kernel. This matters because waking the node and the client is most of the cost of a call.
+ * Polling continues only while the client keeps up the pace, and the event loop's other tasks run between polls. Use it
+ * on the event loop only.
  */
 final class BusyClientPolling {
-    /** A client is polled if its request follows the previous response within this time, including the wake-ups. */
+    /** A client is polled if the node sees its next request within this time after sending the previous response. */
     private static final long BUSY_THRESHOLD_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     /** How long polling continues after a response. */

@@ -28,7 +28,10 @@ final class ClientActivity {
         }
     }
 
-    /** Records that a fragmented send was interrupted. The client is still expected to read after it has retried. */
+    /**
+     * Records that a fragmented send failed with INTERRUPT. The client retries it before it reads events, so not
+     * reading in between is not held against the client.
+     */
     void sendInterrupted() {
         hasReadSinceSend = true;
     }
@@ -41,12 +44,12 @@ final class ClientActivity {
         isCaughtUp = hasReadAll;
     }
 
-    /** Returns whether the client's channel was empty when it was last refilled. Such a client is not slow. */
+    /** Returns whether the client had read all earlier events when the node last sent it queued ones. */
     boolean isCaughtUp() {
         return isCaughtUp;
     }
 
-    /** Returns whether the client is sending, and read events after its previous message. */
+    /** Returns whether the client's current request is a multicast and it has read events since its previous one. */
     boolean readsBetweenSends() {
         return isSendRequest && hasReadSinceSend;
     }

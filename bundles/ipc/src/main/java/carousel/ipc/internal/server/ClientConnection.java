@@ -51,10 +51,16 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     /** The number of requests that are served before the event loop runs other tasks. */
     private static final int REQUESTS_PER_TURN = 64;
 
-    /** The request limit after a client disconnects. It exceeds the ring buffer's capacity, so one pass serves all. */
+    /**
+     * The maximum number of requests served after a client disconnects. It is more than the request buffer can hold, so
+     * one pass serves them all.
+     */
     private static final int MAX_FINAL_REQUESTS = 1 << 16;
 
-    /** A client that is reading a backlog above this size must wait to send, because it receives its own messages. */
+    /**
+     * A client's sends are delayed while it is reading more than this many bytes of queued events. It receives its own
+     * messages, so each send would add to that backlog.
+     */
     private static final int MAX_SENDER_BACKLOG_BYTES = 256 << 10;
 
     private static final int ID = 0;
@@ -179,8 +185,8 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     }
 
     /**
-     * Returns whether the client has a large event backlog that it will read while its request is delayed. False for a
-     * client that reads only after its next message is sent.
+     * Returns whether the client has a large event backlog and keeps reading it, so that delaying its request lets it
+     * catch up. False for a client that reads only after its next message is sent.
      */
     private boolean isBehind() {
         return queued.bytes() > MAX_SENDER_BACKLOG_BYTES && !activity.isCaughtUp() && backlog.isReading(this);
@@ -191,7 +197,10 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         return isHeld() || requestState == RequestState.REJECTED;
     }
 
-    /** Returns whether the client is waiting to send and will probably read afterwards, as it did last time. */
+    /**
+     * Returns whether the client is waiting to send, and will probably read events once it has sent, as it did after
+     * its previous send.
+     */
     boolean wouldSendAndRead() {
         return activity.readsBetweenSends() && requestState != RequestState.IDLE;
     }
@@ -253,7 +262,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     /** Serves pending requests. The JVM throws InternalError if the client has truncated a mapped file. */
     @SuppressWarnings("CatchingUnchecked")
     private void serve() {
-        // The channels of a closed connection are unmapped and must not be closed twice.
+        // Do not serve recursively, or after a close has unmapped the connection's shared memory.
         if (serving || !isOpen()) {
             return;
         }
@@ -452,8 +461,9 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     // ---- closing
 
     /**
-     * Handles a client's disconnect: serves its remaining requests until one would block, then closes. The client
-     * considers those messages sent, and a zero-copy request still has a file to remove.
+     * Handles a client's disconnect: serves its remaining requests until one would block, and then closes. They must be
+     * served because the client believes that its messages were sent, and a zero-copy request may have a file to
+     * remove.
      */
     void hungUp() {
         if (isOpen()) {

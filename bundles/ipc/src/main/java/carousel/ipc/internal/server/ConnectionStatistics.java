@@ -50,8 +50,8 @@ final class ConnectionStatistics {
     }
 
     /**
-     * Adds the keys. {@code recv_retries} and {@code overload} are always 0, because requests are only read once they
-     * are available.
+     * Adds this connection's counters to {@code keys}. Corosync's counters {@code recv_retries} and {@code overload}
+     * are always 0 here, because a request is read only after it has arrived.
      */
     void put(SortedMap<String, CmapValue> keys) {
         keys.put(prefix + "procname", CmapValue.of(processName));

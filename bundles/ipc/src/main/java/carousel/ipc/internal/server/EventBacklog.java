@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 final class EventBacklog {
     private static final long MIN_POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(30);
     private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** The longest poll interval for a client that is waiting to send, since it may not read until it has sent. */
+    /** The longest interval between attempts to deliver queued events to a client that is itself waiting to send. */
     private static final long MAX_SENDER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** How long senders wait for a stalled client while no backlog limit is near: a few scheduler time slices. */
@@ -35,7 +35,7 @@ final class EventBacklog {
     /** How long senders wait for a stalled client when a backlog limit is reached. */
     static final long MAX_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Senders wait for an active reader when its backlog exceeds the client limit divided by this. */
+    /** Senders wait for a slow client once its backlog exceeds the per-client backlog limit divided by this number. */
     private static final int HIGH_WATERMARK_DIVISOR = 32;
 
     /** A client with queued events. */
@@ -144,7 +144,10 @@ final class EventBacklog {
         return Math.max(MIN_TIMEOUT_NANOS, (long) (pressure * MAX_TIMEOUT_NANOS));
     }
 
-    /** Returns 0 to 1 as queued events fill the last eighth of the total memory limit, and less than 0 before that. */
+    /**
+     * Returns how close the queued events are to the total memory limit: 0 at 7/8 of the limit, 1 at the limit, and a
+     * negative value below 7/8.
+     */
     private double totalPressure() {
         return 8.0 * memory.bytes() / limits.totalBytes() - 7;
     }
@@ -177,7 +180,8 @@ final class EventBacklog {
             client.disconnect("its unread events exceed " + (limits.clientBytes() >> 20)
                     + " MiB. Make the client read its events, or raise " + BacklogLimits.CLIENT_PROPERTY + ".");
         }
-        // Disconnecting one client frees nothing while others share its events.
+        // Several clients may have to be disconnected, because an event's memory is freed only when no client has it
+        // queued.
         while (memory.bytes() > limits.totalBytes()) {
             ClientConnection largest = readers.keySet().stream()
                     .filter(ClientConnection::isOpen)

@@ -39,8 +39,9 @@ final class EventMemory {
     }
 
     /**
-     * Adds an event (head and tail) to a queue, sharing another queue's copy if there is one. A queue uses each copy at
-     * most once; otherwise repeated equal events would grow the queue's heap usage without counting against the limit.
+     * Adds an event, given as header and payload, to a client's queue. If another queue has recently stored an equal
+     * event, its copy is shared. One queue never refers to the same copy twice; otherwise a series of equal events
+     * could grow that queue on the heap without counting towards the memory limit.
      *
      * @throws IOException when the operating system has no memory
      */

@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events that do not fit into one client's channel, in order. Queues with equal events share their memory. Use it
- * on the event loop only.
+ * The queue of events that do not yet fit into one client's event channel. An event that is queued for several clients
+ * is stored only once. Use the queue on the event loop only.
  */
 final class EventQueue {
     private static final int MIN_CHUNK_BYTES = 16 << 10;
@@ -15,7 +15,10 @@ final class EventQueue {
     /** The maximum size of a chunk, unless a single event needs more. */
     static final int MAX_CHUNK_BYTES = 4 << 20;
 
-    /** The size of a CPG message header. The client's backlog limit excludes it, so message size does not affect it. */
+    /**
+     * The size of a CPG message header. Headers do not count towards a client's backlog limit, so the limit allows the
+     * same amount of payload for small and large messages.
+     */
     private static final int HEADER_BYTES = 184;
 
     /** A run of consecutive events in one chunk, from offset {@code from} up to {@code to}, exclusive. */
@@ -72,8 +75,9 @@ final class EventQueue {
     }
 
     /**
-     * Returns a chunk of this queue with capacity for an event. Chunks grow with the backlog: a thousand clients that are
-     * one event behind use little memory, and a large backlog uses few of the mappings that the kernel allows.
+     * Returns a chunk of this queue with capacity for an event. The chunk size grows with the backlog. Many clients
+     * with small backlogs thus use little memory, and a large backlog needs few memory mappings, whose number the
+     * kernel limits.
      */
     EventChunk chunkFor(int eventBytes) throws IOException {
         if (!written.hasCapacity(eventBytes)) {

@@ -60,7 +60,10 @@ public final class IpcRequirements {
                 && bundle.getServiceReference(LocalSockets.class) != null;
     }
 
-    /** Returns whether carousel.native is due to start. An OSGi refresh restarts bundles in any order. */
+    /**
+     * Returns whether the bundle carousel.native is marked to start but is not active yet. This can happen after an
+     * OSGi refresh, which restarts bundles in any order.
+     */
     private static boolean isNativeBundleAboutToStart(BundleContext bundle) {
         return Arrays.stream(bundle.getBundles())
                 .anyMatch(other -> "carousel.native".equals(other.getSymbolicName())
@@ -100,7 +103,10 @@ public final class IpcRequirements {
                 + " sockets require.";
     }
 
-    /** Allocates and removes the files of one connection. Returns why that failed, or null if it worked. */
+    /**
+     * Tests shared memory by creating and deleting a file of the size that one client connection needs. Returns the
+     * reason if that fails, otherwise null.
+     */
     static @Nullable String sharedMemoryProblem(SharedMemory memory, Path directory) {
         try (ConnectionDirectory probe = new ConnectionDirectory(directory, 0, 0)) {
             Path file = probe.file("qb-probe");
@@ -114,7 +120,10 @@ public final class IpcRequirements {
         }
     }
 
-    /** Makes the node's start fail. Also logs the reason, because a node that has already started ignores failures. */
+    /**
+     * Makes the node's startup fail. Also logs the reason, because the failure has no effect if the node has already
+     * started.
+     */
     static void failStart(Node node, String reason) {
         LOG.error("C clients cannot connect: {}", reason);
         node.delayStartUntil(CompletableFuture.failedFuture(failure(reason)));

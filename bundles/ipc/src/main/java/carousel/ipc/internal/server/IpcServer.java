@@ -84,10 +84,10 @@ public final class IpcServer implements StatisticsSource {
     /** The socket of each registered service, even if it could not be opened. Event loop only. */
     private final Map<IpcService, ServiceSocket> services = new LinkedHashMap<>();
 
-    /** Null until the configuration has been read. Event loop only. */
+    /** The configured IPC type, or null until the configuration has been read. Event loop only. */
     private @Nullable IpcType type;
 
-    /** Null until the server has started. Event loop only. */
+    /** Tracks the unread events of all clients; null until the server has started. Event loop only. */
     private @Nullable EventBacklog backlog;
 
     /**
@@ -147,7 +147,8 @@ public final class IpcServer implements StatisticsSource {
             IpcRequirements.failStart(node, problem);
             return;
         }
-        // A client that connects before the first ring must find a socket and get TRY_AGAIN.
+        // Open the sockets before the first ring forms, so that an early client gets TRY_AGAIN instead of a failed
+        // connection.
         node.delayStartUntil(node.configuration().thenAcceptAsync(configuration -> start(configuration, limits), loop));
     }
 
@@ -244,7 +245,7 @@ public final class IpcServer implements StatisticsSource {
         }
         failures.forEach(
                 (reason, names) -> LOG.error("C clients cannot connect to {}: {}", String.join(", ", names), reason));
-        if (taken) { // Report this first, so that its exit status wins if a link address is also in use.
+        if (taken) { // Report this first, so that it decides the exit status if a link address is also in use.
             node.delayStartUntil(CompletableFuture.failedFuture(new CorosyncException(
                     CorosyncStatus.EXIST,
                     "Another cluster engine is using the client sockets. Stop that engine first.")));
@@ -254,7 +255,10 @@ public final class IpcServer implements StatisticsSource {
         }
     }
 
-    /** Returns whether the node needs this socket to start: a standard service whose name has no open socket yet. */
+    /**
+     * Returns whether the node cannot start without this socket. That is so if it belongs to one of Corosync's standard
+     * services and no other socket with its name is open.
+     */
     private boolean isRequired(ServiceSocket socket) {
         return socket.serviceId() <= MAX_STANDARD_ID
                 && services.values().stream()

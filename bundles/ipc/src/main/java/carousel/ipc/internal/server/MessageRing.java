@@ -215,8 +215,8 @@ final class MessageRing implements AutoCloseable {
     }
 
     /**
-     * Decrements the reference count. A client that is blocked by flow control checks it to detect that the node has
-     * gone.
+     * Decrements the reference count in the shared header. A client that is blocked by flow control reads this count to
+     * detect that the node has disconnected.
      */
     private void leave() {
         try {

@@ -75,7 +75,7 @@ final class OrphanedBuffers {
             LOG.debug(
                     "Cannot remove {}: {}",
                     file,
-                    e.toString()); // its client removed it first, or it belongs to another user
+                    e.toString()); // the client removed the file first, or another user owns it
         }
     }
 }

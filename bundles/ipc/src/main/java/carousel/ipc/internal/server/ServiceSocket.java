@@ -202,7 +202,7 @@ final class ServiceSocket {
             accepted.remove(channel);
             ClientConnection served = connection;
             if (served != null) {
-                server.loop().execute(served::hungUp); // first read the requests from the same epoll batch
+                server.loop().execute(served::hungUp); // Deferred, so that pending requests are read first.
             }
         }
 

@@ -202,7 +202,8 @@ final class SocketChannels implements Channels {
     @Override
     public void close() {
         closed = true;
-        flowControl(FLOW); // unblock the client, or it would never notice that the node has gone
+        // Release a client that is waiting in flow control, or it would never notice that the node has gone.
+        flowControl(FLOW);
         received.forEach(ByteBuf::release);
         received.clear();
         Futures.ignore(requests.close());

@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the connection files that a killed node process left in shared memory (ipc-wire 14.3). They take a few
- * megabytes for each client that did not outlive the node. The file {@code ipc-process} in the instance directory
- * identifies the process that owns the connections: one line has its pid, the next its start time.
+ * Removes the connection files that a killed node process left in shared memory (ipc-wire 14.3). A surviving client
+ * removes its own files, but each client that died too leaves a few megabytes. The file {@code ipc-process} in the
+ * instance directory identifies the node process that owns the connections: one line has its pid, the next its start
+ * time.
  */
 final class StaleConnectionFiles {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
@@ -39,7 +40,10 @@ final class StaleConnectionFiles {
                 process.info().startInstant().map(Instant::toString).orElse(""));
     }
 
-    /** Removes stale files and records this process. Call it before the first client connects. */
+    /**
+     * Removes the files of an earlier node process, and records this process as the owner of future ones. Call it
+     * before the first client connects.
+     */
     void clear() {
         List<String> own = identity(ProcessHandle.current());
         try {

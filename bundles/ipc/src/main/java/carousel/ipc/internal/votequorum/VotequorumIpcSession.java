@@ -120,13 +120,19 @@ final class VotequorumIpcSession implements IpcSession {
     private VotequorumListener listener(long context, Tracking.Subscriber subscriber) {
         int processId = client.processId();
         return new VotequorumListener() {
-            /** Extra information events held back until the first quorum event, as in Corosync. Event loop only. */
+            /**
+             * The events about nodes' extra information that are held back until the first quorum event has been sent,
+             * as in Corosync. Event loop only.
+             */
             private final List<ByteBuffer> initialExtras = new ArrayList<>();
 
             /** Accessed on the event loop only. */
             private boolean initialStateSent;
 
-            /** Whether the client's library supports extra information; null until needed. Callbacks only. */
+            /**
+             * Whether the client's libvotequorum supports extra information events; null until first checked. Accessed
+             * only by this listener's callbacks.
+             */
             private @Nullable Boolean newLibrary;
 
             @Override

@@ -97,7 +97,9 @@ final class VotequorumRequests {
         return information;
     }
 
-    /** Returns the flag of a poll request (cast vote) or of a master wins request (allow). */
+    /**
+     * Returns the request's boolean field: "cast vote" in a quorum device poll, or "allow" in a master-wins request.
+     */
     static boolean isSet(ByteBuffer request) {
         return request.getInt(AFTER_NAME) != 0;
     }

@@ -23,7 +23,10 @@ public final class Compression {
     /** The model number of an uncompressed message. */
     public static final int NONE = 0;
 
-    /** The model number of zstd, which can crash libknet (knet-wire 10.2). */
+    /**
+     * The model number of zstd. A zstd message can crash a libknet peer that is not configured for zstd (knet-wire
+     * 10.2).
+     */
     public static final int ZSTD = 7;
 
     /** Names of libknet's models, by their numbers (knet-wire 2.3). */
@@ -69,7 +72,10 @@ public final class Compression {
         updateClusterModel(settings, null);
     }
 
-    /** Returns whether the peers' messages cannot be decompressed, so that the links must be down. */
+    /**
+     * Returns whether this node lacks the provider to decompress its peers' messages. It must then keep its links down,
+     * or it would keep disrupting the ring.
+     */
     public boolean isDecompressorMissing() {
         return settings != null && missingDecompressor.isOverdue();
     }
@@ -104,7 +110,8 @@ public final class Compression {
         isFailureLogged = false;
         isPostponementLogged = false;
         updateClusterModel(wanted, provider);
-        missingDecompressor.found(); // the next message shows whether a decompressor is missing
+        // Reset the detection of a missing decompressor. The next received message triggers it again if necessary.
+        missingDecompressor.found();
     }
 
     /** Returns the number of the model for outgoing messages, or {@link #NONE}. */
@@ -114,9 +121,9 @@ public final class Compression {
     }
 
     /**
-     * Compresses a message if compression is configured and available, and makes the message shorter.
+     * Compresses a message, provided that a compressor is configured and available and that the result is shorter.
      *
-     * @param isSafeForAll whether all receivers can handle the model
+     * @param isSafeForAll whether all receivers can handle the compression model
      * @return the message itself, or a buffer that is valid until the next call; see {@link #usedModelNumber}
      */
     public ByteBuffer compress(ByteBuffer message, boolean isSafeForAll) {
@@ -258,7 +265,8 @@ public final class Compression {
         closeCompressor();
         transmitProvider = best;
         if (best == null) {
-            return; // the peers may still use this model
+            // The provider is gone. Keep clusterModelNumber, because the peers may still compress with this model.
+            return;
         }
         updateClusterModel(wanted, best);
         isFailureLogged = false;

@@ -22,14 +22,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives probing, routing and reporting. Runs at each heartbeat while all paths are healthy, and otherwise every 100
- * ms.
+ * Decides when to probe paths, reroute traffic and send connectivity reports. It runs at each heartbeat while all paths
+ * are healthy, and otherwise every 100 ms.
  */
 public final class ConnectivityMonitor implements Connectivity {
     static final long TICK_NANOS = 100_000_000L;
 
     /**
-     * A peer that is silent for this long is "watched": probed and reported at every tick. One lost ping is not enough.
+     * A peer that is silent for this long is probed and reported to the other peers at every tick. The time is long
+     * enough that a single lost ping does not trigger this.
      */
     private static final long WATCH_FROM_NANOS = 250_000_000L;
 
@@ -146,7 +147,8 @@ public final class ConnectivityMonitor implements Connectivity {
     }
 
     /**
-     * Probes the direct links to the origin or target of a relayed ping, because such a ping indicates a broken path.
+     * Probes the direct links to a host that sent or was the target of a relayed ping. Pings are relayed only when a
+     * direct path is broken.
      */
     public void relayedPingReceived(Host host) {
         if (!host.relay.isInUse()) {
@@ -212,7 +214,7 @@ public final class ConnectivityMonitor implements Connectivity {
     @Override
     public void configure(ConnectivitySettings changed) {
         if (settings.enabled() && !changed.enabled()) {
-            needsReset = true; // deferred, because changing routes here would call the listener
+            needsReset = true; // reset routes later: doing so here would call the listener
             reports.clear();
         }
         control.setCapable(changed.enabled());
@@ -325,7 +327,7 @@ public final class ConnectivityMonitor implements Connectivity {
         return new ConnectivityView(nodeId, rows);
     }
 
-    /** Returns the time, after accounting for a pause that the heartbeat has not noticed yet. */
+    /** Returns the current time, after checking whether this node's event loop has just been paused. */
     private long checkedTime() {
         long now = loop.nanoTime();
         pauses.check(now);

@@ -30,7 +30,7 @@ final class PauseDetector {
             lastPauseNanos = gapNanos - Heartbeat.TICK_NANOS;
             lastEndNanos = now;
             for (Host host : hosts.all()) {
-                host.silence.paused(now, gapNanos); // the pause may have begun right after the last check
+                host.silence.paused(now, gapNanos); // Use the whole gap, as the pause may have lasted that long.
             }
         }
         isStarted = true;

@@ -39,11 +39,12 @@ final class Prober {
             }
         }
         if (!canSend || !host.isReachable()) {
-            host.silence.pingSent(now); // count silence even without a ping, as the peer may see this node as silent
+            // count the peer as silent even without a ping, because it may count this node as silent
+            host.silence.pingSent(now);
         }
     }
 
-    /** Starts a check for the loss of large packets on each link to a host that carries data. */
+    /** Starts checking whether large packets are lost, on each of the host's links that currently carries data. */
     void checkLargePackets(Host host, long now) {
         for (int i = 0; i < host.activeCount(); i++) {
             Link link = host.active(i);
@@ -83,7 +84,10 @@ final class Prober {
         return isBusy;
     }
 
-    /** Pings a link unless it was pinged within {@code gapNanos}, or is down and may not recover quickly. */
+    /**
+     * Pings a link unless it was pinged within {@code gapNanos}. A link that is down is pinged only if {@link
+     * #mayRecoverQuickly} allows it.
+     */
     void ping(Link link, long now, long gapNanos) {
         if (link.pings.isIdleFor(now, gapNanos) && (link.isConnected() || mayRecoverQuickly(link.host, now))) {
             control.ping(link, true);
@@ -91,8 +95,9 @@ final class Prober {
     }
 
     /**
-     * Returns whether a link to this host may come up within a few round trips. This is not allowed while another link
-     * works, or while Corosync or older Carousel peers run: the ring would stall until their links are up too.
+     * Returns whether extra pings may be used to bring a failed link to this host up within a few round trips. They are
+     * not used while another link to the host works. They are also not used while Corosync or older Carousel peers run,
+     * because those peers recover their links more slowly, and the ring would stall until they have.
      */
     boolean mayRecoverQuickly(Host host, long now) {
         if (!host.isCapable() || host.activeCount() > 0) {

@@ -19,10 +19,14 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 
-/** Sends this node's measurements to its peers: changes immediately, and everything periodically (knet-connectivity 8). */
+/**
+ * Sends this node's link measurements to its peers. Changes are reported immediately, and a complete report is sent
+ * periodically (knet-connectivity 8).
+ */
 final class Reporter {
     /**
-     * The minimum time between reports. It is just under two 100 ms ticks, so that timer jitter does not make it three.
+     * The minimum time between connectivity reports. It is just under two timer ticks of 100 ms, so that jitter does
+     * not delay a report until the third tick.
      */
     private static final long MIN_INTERVAL_NANOS = 190_000_000L;
 
@@ -32,15 +36,16 @@ final class Reporter {
     private static final long MIN_PERIOD_NANOS = 5_000_000_000L;
 
     /**
-     * The interval of periodic reports grows by this much per node, so that an idle node sends at most two per second.
+     * The interval between periodic reports to a peer grows by this much per node in the cluster, so that an idle node
+     * sends at most two reports per second in total.
      */
     private static final long PERIOD_PER_HOST_NANOS = 500_000_000L;
 
-    /** The state of the reports about one peer and of those sent to it. */
+    /** Tracks what remains to be sent for one peer: reports about it, and complete reports to it. */
     private static final class Progress {
         long fingerprint;
 
-        /** The number of further reports that must include the entry about this peer. */
+        /** How many more reports must include this node's measurements of this peer. */
         int entryRepetitions;
 
         /** The number of complete reports still to be sent to this peer before the next periodic one. */
@@ -90,15 +95,17 @@ final class Reporter {
         return true;
     }
 
-    /** Forgets what a host was sent, because it has restarted or was removed. */
+    /** Forgets which reports were sent to a host, because the host has restarted or was removed. */
     void forget(Host host) {
         progressByHost.remove(host);
     }
 
     /**
-     * Schedules the reports about a host and to it.
+     * Schedules a report about a host if its measurements have changed, and a complete report to that host if one is
+     * due.
      *
-     * @param isWatched whether the host is silent, so that the peers need the current length of the silence
+     * @param isWatched whether the host is silent. It is then reported continuously, because the other peers need to
+     *     know for how long
      */
     void observe(Host host, long now, boolean isWatched) {
         Progress progress = progressOf(host);
@@ -183,7 +190,7 @@ final class Reporter {
         } while (next < entries.size() && !targets.isEmpty());
     }
 
-    /** Returns this node's row of the connectivity matrix. */
+    /** Returns this node's current measurements of its peers, which form its row of the connectivity matrix. */
     NodeReport snapshot(long now) {
         List<Report.Entry> entries = new ArrayList<>();
         for (Host host : hosts.all()) {
@@ -235,8 +242,8 @@ final class Reporter {
     }
 
     /**
-     * Packs the values whose change triggers an immediate report into a long, so that a tick compares without
-     * allocating.
+     * Packs into a long the measurements of a host whose change triggers an immediate report. Each timer tick can then
+     * detect a change without allocating.
      */
     @SuppressWarnings("EnumOrdinal") // the ordinals are neither stored nor sent
     private static long fingerprint(Host host, long now) {

@@ -20,7 +20,8 @@ final class Router {
     private static final int CANDIDATES_PER_TICK = 3;
 
     /**
-     * The interval between pings through a healthy relay, and between rounds of a long unsuccessful search for a relay.
+     * The interval between pings through a healthy relay. A search for a relay also slows down to this interval once it
+     * has been unsuccessful for a long time.
      */
     private static final long SLOW_INTERVAL_NANOS = 1_000_000_000L;
 
@@ -61,7 +62,8 @@ final class Router {
             return pings.isSuspect();
         }
         if (firstHop == null && relay.isInUse()) {
-            host.silence.pingSent(now); // count the peer as silent although no ping can be sent
+            // The relay is unreachable. Record a ping anyway, so that the host counts as not responding.
+            host.silence.pingSent(now);
         }
         boolean isRecent = relay.search(now) < watchNanos;
         if (!isRecent && relay.isInUse()) {
@@ -83,7 +85,10 @@ final class Router {
         }
     }
 
-    /** Handles a pong that another node has forwarded. Two timely pongs in a row put the relay into use. */
+    /**
+     * Handles a host's pong that the node {@code via} has relayed. After two timely pongs in a row, that node is used
+     * as the relay to the host.
+     */
     void pongReceived(Host host, Host via, long now, long pingNanos) {
         RelayPath relay = host.relay;
         Link firstHop = via.active(0);
@@ -127,7 +132,7 @@ final class Router {
         }
     }
 
-    /** Stops relaying to a host and avoiding its links, so that links are selected as in libknet. */
+    /** Stops using a relay for a host and stops avoiding its failing links. Links are then selected as in libknet. */
     void reset(Host host) {
         for (int number = 0; number < Knet.MAX_LINKS; number++) {
             Link link = host.link(number);
@@ -170,7 +175,10 @@ final class Router {
         }
     }
 
-    /** Returns whether an avoided link may carry data again. This takes more pongs if another path is working. */
+    /**
+     * Returns whether a link that was avoided as failing may carry data again. More pongs are required if another path
+     * to the peer is working.
+     */
     private static boolean hasRecovered(Link link, long now) {
         if (link.isFailing(now) || !link.pings.isWorking(now)) {
             return false;
@@ -228,7 +236,8 @@ final class Router {
                     && firstHop.canTakeOver(now)
                     && reports.canRelay(candidate.id, host.id)) {
                 if (sent++ == 0) {
-                    prober.probe(host, now); // prefer a direct link if one has recovered
+                    // Probe the direct links too, because one that has recovered is preferred to a relay.
+                    prober.probe(host, now);
                 }
                 control.pingThrough(firstHop, host, now, true);
             }

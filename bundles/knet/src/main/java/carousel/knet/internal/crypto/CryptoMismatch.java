@@ -96,7 +96,10 @@ public final class CryptoMismatch {
         }
     }
 
-    /** Returns whether a packet is an unencrypted ping. The length rules out readable pings that carry an HMAC. */
+    /**
+     * Returns whether a packet is an unprotected ping from the host. A ping that is unencrypted but has an HMAC is
+     * longer, so the length check excludes it.
+     */
     private static boolean isUnencrypted(ByteBuffer packet, Host host) {
         packet.order(ByteOrder.BIG_ENDIAN);
         int at = packet.position();
@@ -133,7 +136,7 @@ public final class CryptoMismatch {
         return takeLine(host.id);
     }
 
-    /** Returns whether a warning about this host may be logged, which is once a minute. */
+    /** Returns whether a warning about this host may be logged now. The limit is one warning per minute. */
     private boolean takeLine(int hostId) {
         return limiters.get(hostId).tryAcquire(loop.nanoTime());
     }

@@ -65,8 +65,9 @@ final class CryptoSlot {
     }
 
     /**
-     * Selects the best provider of the configured model. Any other model that supports the settings is a fallback,
-     * because models are equivalent on the wire. A provider in use is replaced only by a better one.
+     * Selects the highest-ranked provider of the configured crypto model. If there is none that accepts the settings,
+     * uses a provider of another model, because all models have the same wire format. The current provider is kept
+     * unless a better one is available.
      */
     void useProviders(List<CryptoProvider> providers) {
         List<CryptoProvider> candidates = new ArrayList<>(providers);

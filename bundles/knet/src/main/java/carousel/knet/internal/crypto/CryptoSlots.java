@@ -78,7 +78,10 @@ public final class CryptoSlots {
         return false;
     }
 
-    /** Returns whether every configured slot has a provider, so that a packet that none decrypts has a wrong key. */
+    /**
+     * Returns whether every configured slot has a crypto provider. If not, a packet may fail to decrypt even though its
+     * key is correct.
+     */
     public boolean canReceive() {
         for (CryptoSlot slot : slots) {
             if (slot != null && !slot.isReady()) {
@@ -128,7 +131,10 @@ public final class CryptoSlots {
         return slot != null && slot.encrypt(plain, packetBytes, encrypted);
     }
 
-    /** Decrypts a packet into the target, starting at its position. Tries the transmit slot first. */
+    /**
+     * Decrypts a packet into {@code plain}, starting at its position. Tries the key of outgoing packets first, then the
+     * other key. Returns false if neither fits.
+     */
     public boolean decrypt(ByteBuffer encrypted, ByteBuffer plain) {
         CryptoSlot transmit = slots[transmitSlot];
         if (transmit != null && transmit.decrypt(encrypted, plain)) {

@@ -50,7 +50,10 @@ public final class DuplicateWindow {
         set(seenFragment, sequence);
     }
 
-    /** Clears the window. If {@code newReference} is 0, the next packet sets the reference. */
+    /**
+     * Clears the window and makes {@code newReference} the newest sequence number. If it is 0, the next packet supplies
+     * that number.
+     */
     public void reset(int newReference) {
         if (seen != EMPTY) {
             Arrays.fill(seen, 0);
@@ -70,8 +73,8 @@ public final class DuplicateWindow {
         if (distance < SLOTS) {
             return;
         }
-        // The distance counts backwards. Above 61439 the number is at most 4096 ahead; otherwise it is far off, so
-        // start over.
+        // The distance counts backwards from the newest sequence number, modulo 65536. A distance above 61439 means
+        // that the packet is at most 4096 ahead. Any other packet is far outside the window, so reset the window.
         if (distance <= NUMBERS - 1 - SLOTS) {
             reset(sequence);
             return;

@@ -13,7 +13,7 @@ public final class Reassembly {
     /** Maximum number of incomplete messages. When it is reached, the message that has waited longest is dropped. */
     static final int MAX_BUFFERS = 32;
 
-    /** A message expires when the host's newest sequence number is more than this ahead of it. */
+    /** An incomplete message is dropped when the sender's sequence number has advanced past it by more than this. */
     private static final int MAX_AGE = 32;
 
     private static final int NUMBER_MASK = 0xffff;
@@ -29,7 +29,10 @@ public final class Reassembly {
         this.counters = counters;
     }
 
-    /** Drops expired messages. Call it before each lookup in the duplicate window. */
+    /**
+     * Drops the incomplete messages that are too far behind the sequence number {@code reference}. Call it before the
+     * duplicate detection window moves to a new sequence number.
+     */
     public void expire(int reference) {
         for (int i = count - 1; i >= 0; i--) {
             ReassemblyBuffer buffer = at(i);
@@ -70,7 +73,10 @@ public final class Reassembly {
         return buffer;
     }
 
-    /** Returns the next fragment arrival number. These numbers determine which message is evicted. */
+    /**
+     * Returns the next value of a counter of received fragments. The values show which incomplete message has waited
+     * longest.
+     */
     long nextArrival() {
         return ++arrivals;
     }

@@ -141,7 +141,7 @@ public final class Receiver {
         if (!crypto.decryptsIncoming()) {
             mismatch.unreadable(source);
         } else if (crypto.canReceive()) {
-            mismatch.otherKey(source); // the HMAC may match even though the cipher differs
+            mismatch.otherKey(source); // A peer with the same HMAC but another cipher decrypts to garbage.
         }
     }
 
@@ -223,8 +223,9 @@ public final class Receiver {
     }
 
     /**
-     * Returns whether each pong triggers the next ping until the link is up. A restarted peer gets no such pings while
-     * a Corosync peer is reachable, because the ring would stall until Corosync's links to it are up too.
+     * Returns whether each pong immediately triggers the next ping, which brings the link up faster. This is not done
+     * for a restarted peer while a Corosync node is reachable: the ring would stall until that node's links to the peer
+     * are up too.
      */
     private boolean usesEarlyPings(Link link) {
         return link.isNew() || (link.isPeerNew() && !hosts.isDaemonReachable());
@@ -429,7 +430,8 @@ public final class Receiver {
             drop(DropReason.NO_CHANNEL, "the channel is not open", source);
             return;
         }
-        // Mark the number as seen last, so that a dropped packet cannot block a valid one that has it (knet-wire 3.4).
+        // Mark the sequence number as seen only after all checks. Otherwise a dropped packet would make a valid one
+        // with the same number look like a duplicate (knet-wire 3.4).
         host.window.markSeen(sequence);
         if (channelListener == null) {
             listener.received(host.id, message);

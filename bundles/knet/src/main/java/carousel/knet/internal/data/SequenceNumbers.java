@@ -7,7 +7,10 @@ package carousel.knet.internal.data;
 public final class SequenceNumbers {
     private static final int MAX_SEQUENCE = 0xffff;
 
-    /** An extra ping carries the sequence number eight times per wraparound, so that idle receivers can track it. */
+    /**
+     * After this many packets, an extra ping announces the current sequence number. Hosts that receive none of the
+     * packets can thus follow the number as it wraps around.
+     */
     private static final int FORCED_PING_PERIOD = MAX_SEQUENCE / 8;
 
     private int last;
@@ -23,7 +26,10 @@ public final class SequenceNumbers {
         return last;
     }
 
-    /** Returns whether every link must get an extra ("untimed") ping before the packet with the newest number. */
+    /**
+     * Returns whether an extra ping, which announces the current sequence number, must be sent on every link before the
+     * next packet.
+     */
     boolean isForcedPingDue() {
         return last % FORCED_PING_PERIOD == 0;
     }

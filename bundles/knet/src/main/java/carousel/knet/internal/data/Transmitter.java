@@ -32,7 +32,7 @@ public final class Transmitter {
     private final HandleCounters counters;
     private final FragmentWriter fragments;
 
-    /** Writes the copy of a message for a relayed host, which has its own headers and fragment size. */
+    /** Writes the packets for a host that is reached through a relay. They need other headers and a smaller size. */
     private final FragmentWriter relayFragments;
 
     public Transmitter(

@@ -58,8 +58,9 @@ public final class Endpoints {
     }
 
     /**
-     * Returns the endpoint for a link, or null. The interface must match, because link-local addresses can repeat.
-     * Failing that, an endpoint that has a link with this number matches: its interface was renamed.
+     * Returns the endpoint with the link's transport and local address, or null. Several interfaces can have the same
+     * link-local address, so the interface must match too. If none does, the interface may have been renamed, and the
+     * endpoint that already has a link with this link number is returned.
      */
     private @Nullable SharedEndpoint find(LinkSettings settings) {
         SharedEndpoint renamed = null;

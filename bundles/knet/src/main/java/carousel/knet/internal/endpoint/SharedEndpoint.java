@@ -92,7 +92,10 @@ public final class SharedEndpoint implements TransportListener {
         return problem;
     }
 
-    /** Returns whether its links are dynamic, or null if it has none. */
+    /**
+     * Returns whether this endpoint's links learn their peers' addresses from incoming packets, or null if it has no
+     * links.
+     */
     @Nullable
     Boolean isDynamic() {
         return links.isEmpty() ? null : links.get(0).settings().isDynamic();
@@ -115,7 +118,7 @@ public final class SharedEndpoint implements TransportListener {
         local = renamed;
     }
 
-    /** Connects a link to its peer's new address, if it has one. The link stays up. */
+    /** Reconnects a link after its peer's address has changed. The link is not reported as down meanwhile. */
     public void reconnect(Link link) {
         closeTransportLink(link);
         connect(link);
@@ -225,7 +228,7 @@ public final class SharedEndpoint implements TransportListener {
 
     @Override
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // transports built for earlier releases call it
+    @SuppressWarnings("InlineMeSuggester") // transports built for earlier releases call this method
     public void refused(TransportLink transportLink, String reason) {
         portClosed(transportLink, reason);
     }

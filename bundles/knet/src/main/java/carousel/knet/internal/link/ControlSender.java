@@ -18,7 +18,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the control packets: pings, pongs, path MTU probes, their replies, and Carousel's own types. */
+/**
+ * Sends the control packets: pings, pongs, path MTU probes and their replies, and Carousel's relay, report and
+ * link-closing packets.
+ */
 public final class ControlSender {
     /** Fits the longest relayed packet with its padding, salt and HMAC. */
     private static final int ENCRYPTED_CAPACITY_BYTES = 1024;
@@ -171,7 +174,7 @@ public final class ControlSender {
     }
 
     public void pmtudReply(Link link, ByteBuffer probe, int at) {
-        // libknet's statistics count probes but not replies
+        // The reply is not counted, because libknet's link statistics count only the probes.
         putResponse(probe, at, Header.TYPE_PMTUD_REPLY, MtuProbe.HEADER_BYTES);
         send(link, plain, encrypted, null);
     }

@@ -83,8 +83,8 @@ public final class Heartbeat {
     }
 
     /**
-     * Returns whether a timed-out link stays up, because few pings were missed or data still arrives (knet-connectivity
-     * 3).
+     * Returns whether a link stays up although its ping timeout has expired. It does if only a few pings went
+     * unanswered, or if data still arrives on it (knet-connectivity 3).
      */
     private boolean deservesMoreTime(Link link, boolean hasData, long now) {
         if (!monitor.isEnabled() || !link.isConnected()) {

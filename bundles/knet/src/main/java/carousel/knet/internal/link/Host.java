@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /** A peer node: its links, the links that currently carry data, and the receive state. */
 public final class Host {
     /**
-     * Duplicates and delayed pings can arrive for this many heartbeats after the last data packet: the rest of the
-     * current heartbeat and one full heartbeat.
+     * The number of heartbeats after the last data packet during which duplicates and delayed pings can still arrive:
+     * the rest of the current heartbeat, plus a full one.
      */
     private static final int HEARTBEATS_OF_DUPLICATES = 2;
 
     /**
-     * A ping up to this much older than the newest counts as delayed. An even older one means that the peer's clock was
-     * reset.
+     * A ping whose timestamp is less than this far behind the newest ping's was delayed in the network. A larger gap
+     * means that the peer's clock was reset.
      */
     private static final long LATE_PING_NANOS = 10_000_000_000L;
 
@@ -109,7 +109,10 @@ public final class Host {
         return via != null && route() == Route.RELAYED ? via.id : 0;
     }
 
-    /** Returns the link on which a report can best reach the peer, or null. Without a route, it is any enabled link. */
+    /**
+     * Returns the best link for sending a connectivity report: the first active link, or else any enabled link, or else
+     * null.
+     */
     @Nullable
     Link bestLink() {
         if (activeCount > 0) {
@@ -172,14 +175,14 @@ public final class Host {
     }
 
     /**
-     * Returns whether a link (null for the relay) carries the peer's data. Only pings on such a path measure its
-     * silence.
+     * Returns whether data for the peer is sent over this link, or over the relay if the link is null. Only pings on
+     * that path count towards the time that the peer has been silent.
      */
     private boolean isOnRoute(@Nullable Link link) {
         return link == null ? activeCount == 0 : !isReachable() || isActive(link);
     }
 
-    /** Returns the software that the peer last ran. */
+    /** Returns the kind of cluster engine that the peer last ran, such as Carousel or Corosync. */
     public PeerKind kind() {
         return kind;
     }
@@ -190,8 +193,8 @@ public final class Host {
     }
 
     /**
-     * Records that a pong showed the peer to support reports and relaying. The pong may arrive before the peer's next
-     * ping.
+     * Records that the peer supports connectivity reports and relaying. Call it when a pong shows this, which can be
+     * earlier than the peer's next ping.
      */
     public void markCapable() {
         kind = PeerKind.CAROUSEL;
@@ -231,8 +234,8 @@ public final class Host {
     }
 
     /**
-     * Selects the active links according to the policy, in link order (knet-wire 2.7). An avoided link is selected only
-     * if there is no other path.
+     * Selects the active links according to the policy, in link order (knet-wire 2.7). A link that is marked as avoided
+     * is selected only if no other link or relay is available.
      */
     void chooseActive(LinkPolicy policy) {
         chooseActive(policy, false);
@@ -267,8 +270,8 @@ public final class Host {
     }
 
     /**
-     * Records that data arrived, even a duplicate. The next untimed (non-heartbeat) ping then does not clear the
-     * duplicate window (knet-wire 3.7).
+     * Records that a data packet arrived, even a duplicate. This stops the next ping that is not a regular heartbeat
+     * from clearing the window of sequence numbers used to detect duplicates (knet-wire 3.7).
      */
     public void dataReceived() {
         hasSentData = true;
@@ -296,8 +299,9 @@ public final class Host {
         pinged = true;
         newestPingNanos = sentNanos;
         if (timed) {
-            // If the peer's previous process sent data but exited before its next ping, all its pings had sequence
-            // number 0. libknet misses such a restart and drops the new process's data as duplicates.
+            // A restart normally shows as the pings' sequence number returning to 0. If the old process sent its first
+            // data and exited before its next ping, the number never left 0. libknet misses such a restart and drops
+            // the new process's data as duplicates.
             boolean hasExitedEarly = isCarousel && hasSentData && quietHeartbeats == HEARTBEATS_OF_DUPLICATES;
             boolean hasRestarted = sequence == 0 && (lastTimedSequence != 0 || hasExitedEarly);
             if (hasRestarted) {

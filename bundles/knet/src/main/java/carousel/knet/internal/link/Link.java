@@ -65,7 +65,9 @@ public final class Link {
     private boolean hasPingSinceResponse;
     private long lastPingReceivedNanos;
 
-    /** Whether the peer restarted while the link was down. In that case the link itself did not fail. */
+    /**
+     * Whether the peer restarted while the link was down, which means that the outage was not a failure of the link.
+     */
     private boolean isPeerNew;
 
     public Link(Host host, LinkSettings settings, PathMtuDiscovery pathMtu, CryptoOverhead overhead) {
@@ -195,8 +197,8 @@ public final class Link {
 
     /**
      * Returns whether the link is enabled but has never been up. Such a link sends the next ping after each pong
-     * instead of once per interval, so it comes up in a few round trips. A link that has failed before must respond
-     * over several intervals.
+     * instead of once per interval, so it comes up in a few round trips. In contrast, a link that has failed must
+     * answer pings for several intervals before it is up again.
      */
     public boolean isNew() {
         return isEnabled() && !wasEverUp;

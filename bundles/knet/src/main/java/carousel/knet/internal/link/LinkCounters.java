@@ -14,7 +14,8 @@ public final class LinkCounters {
     public final TrafficCounter pathMtu = new TrafficCounter();
 
     /**
-     * Carousel's own control packets count as path MTU packets. Counting them as pings would look like heartbeat loss.
+     * Counts the control packets that only Carousel sends. They share the path MTU counter, because in the ping counter
+     * they would look like unanswered heartbeats.
      */
     public final TrafficCounter otherControl = pathMtu;
 

@@ -16,8 +16,8 @@ public final class LinkHeartbeat {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /**
-     * The minimum time between pings while a new link comes up. Such a link answers each ping with its own ping, so its
-     * two ends would otherwise ping each other endlessly.
+     * The minimum time between pings while a new link comes up. Each end of such a link sends a ping whenever it
+     * receives one, so without this limit the two ends would ping each other endlessly.
      */
     private static final long MIN_EARLY_PING_INTERVAL_NANOS = NANOS_PER_MILLI;
 

@@ -41,7 +41,7 @@ public final class LinkStates {
         return reachableHosts > 0;
     }
 
-    /** Brings a link up after enough responses. */
+    /** Marks a link as up, once it has answered enough pings. */
     public void up(Link link) {
         LOG.info("rx: host: {} link: {} is up", link.host.id, link.number);
         LOG.info("link: Resetting MTU for link {} because host {} joined", link.number, link.host.id);
@@ -104,8 +104,9 @@ public final class LinkStates {
     }
 
     /**
-     * Handles a packet, other than the current MTU probe, that the transport rejected as too long. If it could be data,
-     * the link uses the safe minimum MTU until the next discovery. Anything longer is an old probe and is ignored.
+     * Handles a packet that the transport rejected as too long, unless it is the current MTU probe. If a data packet
+     * can have that size, the link falls back to the safe minimum MTU until the next discovery. A larger packet must be
+     * an earlier probe, and is ignored.
      */
     public void packetTooLong(Link link, int packetSizeBytes) {
         int maxDataPacketBytes = crypto.overhead().encryptedBytes(Data.HEADER_BYTES + dataMtuBytes);
@@ -247,7 +248,7 @@ public final class LinkStates {
             dataMtuBytes = mtu;
             if (mtu == crypto.overhead().safeMinimumDataMtu()) {
                 LOG.debug("pmtud: Global data MTU is the safe minimum until discovery finishes: {}", mtu);
-            } else { // libknet logs only this case
+            } else { // libknet also logs this change, but not a change to the safe minimum
                 LOG.info("pmtud: Global data MTU changed to: {}", mtu);
             }
             listener.dataMtuChanged(mtu);

@@ -27,7 +27,7 @@ public final class PathMtuDiscovery {
         IDLE,
         /** A probe has been sent, and the timer limits the wait for its reply. */
         PROBING,
-        /** The smallest unanswered size has been sent again with the full timeout. */
+        /** The smallest probe that got no reply has been resent with the full timeout, to confirm that it fails. */
         CONFIRMING,
         /** The probe was too long for the transport. The timer sends the next one in a later event loop iteration. */
         TOO_LONG
@@ -67,7 +67,7 @@ public final class PathMtuDiscovery {
     private int copiesLeft;
     private long copyIntervalNanos;
 
-    /** The result of the previous search, or the size that every network must carry if that is larger. */
+    /** The packet size expected to pass: the previous search's result, but at least the minimum MTU of IP. */
     private int expectedBytes = CryptoOverhead.IPV4_MINIMUM_BYTES;
 
     /** Whether the probe of size {@link #badBytes} timed out, as opposed to being rejected with an error. */

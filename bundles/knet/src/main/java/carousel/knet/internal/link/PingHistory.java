@@ -5,7 +5,7 @@ public final class PingHistory {
     /** At or above this loss, a path is probed continuously and does not take over traffic from other paths. */
     public static final int HIGH_LOSS_PERCENT = 10;
 
-    /** A path can fail only after this many consecutive pings without a response. */
+    /** A path counts as failed only after at least this many consecutive unanswered pings. */
     static final int PINGS_TO_FAIL = 4;
 
     private static final int CAPACITY = Long.SIZE;
@@ -85,7 +85,7 @@ public final class PingHistory {
         return true;
     }
 
-    /** Stops counting the pings before the newest response as lost, because the path was down then. */
+    /** Marks all pings before the newest answered one as answered, so that an outage does not count as packet loss. */
     public void forgetLosses() {
         answered |= -answered;
     }
@@ -143,7 +143,7 @@ public final class PingHistory {
         return size == 0 || now - sentAt(0) >= nanos;
     }
 
-    /** Returns the age of the oldest known ping that was sent after a time, or -1 if there is none. */
+    /** Returns the age of the first recorded ping that was sent after {@code timeNanos}, or -1 if there is none. */
     long ageOfFirstPingAfter(long now, long timeNanos) {
         long ageNanos = -1;
         for (int age = 0; age < size && sentAt(age) - timeNanos > 0; age++) {

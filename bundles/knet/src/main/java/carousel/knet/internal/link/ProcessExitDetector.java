@@ -7,24 +7,25 @@ package carousel.knet.internal.link;
  */
 public final class ProcessExitDetector {
     /**
-     * Heartbeats of silence that confirm the exit. A process that restarts immediately or moves a link sends a packet
-     * within libknet's default ping interval of 200 ms.
+     * The number of heartbeats without a packet that confirm the peer's exit. A peer that has only restarted or changed
+     * a link's address sends a ping sooner, within libknet's default interval of 200 ms.
      */
     private static final int HEARTBEATS_OF_SILENCE = 2;
 
     /**
-     * Packets that arrive within this many heartbeats (the current one and a full one) of a closed-port error may have
-     * been sent before the exit.
+     * For this many heartbeats after a closed-port error, a packet does not prove that the peer is alive, because it
+     * may have been sent before the peer exited.
      */
     private static final int HEARTBEATS_OF_LATE_PACKETS = 2;
 
     /**
-     * A closed-port error still counts this many heartbeats after the link went down. An exiting process may accept one
-     * more connection, so its link goes down before the next attempt is refused about 100 ms later.
+     * For this many heartbeats after a link went down, a closed-port error still indicates that the peer has exited.
+     * The error can be late because an exiting process may accept one more connection, and only the next attempt, about
+     * 100 ms later, is refused.
      */
     private static final int HEARTBEATS_OF_LATE_REPORTS = 3;
 
-    /** Remaining heartbeats in which a closed-port report can still explain why the last link went down. */
+    /** The heartbeats left in which a closed-port error on the link that went down last indicates an exit. */
     private int heartbeatsLeftForReport;
 
     /** The link that went down last. */
@@ -54,7 +55,7 @@ public final class ProcessExitDetector {
     public void portClosedLate(int linkNumber) {
         if (heartbeatsLeftForReport > 0 && linkNumber == lastLinkNumber) {
             heartbeatsLeftForReport = 0;
-            heartbeatsLeft = HEARTBEATS_OF_SILENCE + 1; // the current heartbeat is partly over
+            heartbeatsLeft = HEARTBEATS_OF_SILENCE + 1; // Add one, as the current interval is partly over.
         }
     }
 

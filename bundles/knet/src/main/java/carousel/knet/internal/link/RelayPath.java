@@ -61,7 +61,7 @@ public final class RelayPath {
         return nextCandidate;
     }
 
-    /** Ends the search and selects as the relay a node that has forwarded a pong. */
+    /** Ends the search for a relay, and selects the given node, which has forwarded a pong. */
     public void found(Host relay) {
         via = relay;
         isSearching = false;

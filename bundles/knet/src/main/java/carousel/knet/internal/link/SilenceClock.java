@@ -1,8 +1,9 @@
 package carousel.knet.internal.link;
 
 /**
- * Measures how long a peer has not responded on any path (knet-connectivity 4). The time starts at the first ping after
- * the newest answered one. Starting at the peer's last packet would overestimate a pause by up to a ping interval.
+ * Measures how long a peer has not responded on any path (knet-connectivity 4). The silence starts when the first ping
+ * after the last answered ping is sent. Measuring from the peer's last packet would overestimate the silence by up to
+ * one ping interval.
  */
 public final class SilenceClock {
     private boolean isRunning;
@@ -10,7 +11,7 @@ public final class SilenceClock {
     private boolean hasResponse;
     private long newestAnsweredNanos;
 
-    /** The part of the silence during which this node was paused. */
+    /** How long this node itself was paused during the peer's current silence. */
     private long pausedNanos;
 
     /** Starts measuring the silence unless already started. Also called when a ping was due but could not be sent. */
@@ -23,10 +24,10 @@ public final class SilenceClock {
     }
 
     /**
-     * Records a response.
+     * Records that the peer has answered a ping.
      *
-     * @param pingNanos the time of the answered ping
-     * @param nextPingAgeNanos the age of the first later ping on any path, or -1 if there is none
+     * @param pingNanos when the answered ping was sent
+     * @param nextPingAgeNanos how long ago the next ping after it was sent on any path, or -1 if none has been sent
      */
     void answered(long now, long pingNanos, long nextPingAgeNanos) {
         if (hasResponse && pingNanos - newestAnsweredNanos < 0) {

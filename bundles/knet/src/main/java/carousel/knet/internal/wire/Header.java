@@ -32,18 +32,18 @@ public final class Header {
     public static final int TYPE_PONG = 0x82;
     /** A probe of the path MTU. */
     public static final int TYPE_PMTUD = 0x83;
-    /** The response to a probe. */
+    /** The response to a probe of the path MTU. */
     public static final int TYPE_PMTUD_REPLY = 0x84;
 
     /** Offset of the version. */
     public static final int VERSION_OFFSET = 0;
     /** Offset of the type. */
     public static final int TYPE_OFFSET = 1;
-    /** Offset of the sender. */
+    /** Offset of the sender's node id. */
     public static final int NODE_OFFSET = 2;
-    /** Offset of the first pad, which newer libknet fills. */
+    /** Offset of the first padding byte. Newer libknet stores its highest protocol version there. */
     public static final int PAD1_OFFSET = 4;
-    /** Offset of the second pad. */
+    /** Offset of the second padding byte. */
     public static final int PAD2_OFFSET = 5;
     /** Offset of the link number, in packets that carry one. */
     public static final int LINK_OFFSET = 6;

@@ -11,8 +11,8 @@ public enum PacketCheck {
     /** An unknown packet type. */
     BAD_TYPE("unknown type"),
     /**
-     * A data packet with no payload. libknet passes it to its error callback, and Corosync then stops reading
-     * (knet-wire 10.7).
+     * A data packet with no payload. Such a packet makes a Corosync node stop reading, because libknet reports it as an
+     * error (knet-wire 10.7).
      */
     NO_DATA("no user data"),
     /** A message with more fragments than libknet 1.35 and later accept. */
@@ -25,7 +25,7 @@ public enum PacketCheck {
     TRUNCATED_PROBE("a path MTU packet shorter than 9 bytes"),
     /** A relayed packet that is too long, or contains a packet that cannot be relayed. */
     BAD_RELAY("a relayed packet with an invalid length or content"),
-    /** A report with a wrong length or an unknown code. */
+    /** A peer's connectivity report that has a wrong length or an unknown code. */
     BAD_REPORT("a report with an invalid length or value"),
     /** A fragment whose fragment count differs from that of earlier fragments. */
     OTHER_FRAGMENT_COUNT("fragments disagree about their count"),

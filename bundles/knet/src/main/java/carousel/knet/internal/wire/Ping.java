@@ -15,9 +15,9 @@ import java.nio.ByteBuffer;
  * the nanoseconds are unused, and Carousel puts a mark there by which its nodes recognise each other.
  */
 public final class Ping {
-    /** Offset of the seconds. */
+    /** Offset of the seconds of the sender's timestamp. */
     public static final int TIME_OFFSET = 7;
-    /** Offset of the nanoseconds. */
+    /** Offset of the nanoseconds of the sender's timestamp. */
     public static final int TIME_NANOS_OFFSET = TIME_OFFSET + Long.BYTES;
     /** Offset of the mark of a Carousel node. */
     public static final int MARK_OFFSET = TIME_NANOS_OFFSET + Integer.BYTES;
@@ -25,17 +25,20 @@ public final class Ping {
     public static final int SEQUENCE_OFFSET = 23;
     /** Offset of the flag that marks a timed ping (a heartbeat). */
     public static final int TIMED_OFFSET = 25;
-    /** Bytes of the packet. */
+    /** Length of a ping or pong in bytes. */
     public static final int LENGTH = 26;
 
     private static final int CAROUSEL_MARK = 'C' << 24 | 'r' << 16 | 's' << 8 | 'l';
 
-    /** Offset of the capability level, in the highest byte of the seconds. {@link #nanoTime} ignores this byte. */
+    /**
+     * Offset of the byte that announces the sender's support for connectivity reports and relaying. It is the highest
+     * byte of the timestamp's seconds, and {@link #nanoTime} ignores it.
+     */
     private static final int LEVEL_OFFSET = TIME_OFFSET + Long.BYTES - 1;
 
     private static final byte LEVEL = 1;
 
-    /** The bit in a pong's capability level which shows that the responder sends reports and relays packets. */
+    /** The bit that a responder sets in a pong to show that it sends connectivity reports and relays packets. */
     private static final int CAPABLE_RESPONDER = 0x40;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -68,12 +71,15 @@ public final class Ping {
         return buffer.getInt(at + MARK_OFFSET) == CAROUSEL_MARK;
     }
 
-    /** Marks the ping as sent by a node that reports and relays (knet-connectivity 1). */
+    /** Marks the ping as sent by a node that sends connectivity reports and relays packets (knet-connectivity 1). */
     public static void putCapability(ByteBuffer buffer, int at) {
         buffer.put(at + LEVEL_OFFSET, LEVEL);
     }
 
-    /** Marks a pong as sent by a node that reports and relays, but only if the ping came from such a node too. */
+    /**
+     * Marks a pong as sent by a node that sends connectivity reports and relays packets. Does nothing unless the sender
+     * of the ping announced the same abilities.
+     */
     public static void putResponderCapability(ByteBuffer buffer, int at) {
         if (senderKind(buffer, at) == PeerKind.CAROUSEL) {
             buffer.put(at + LEVEL_OFFSET, (byte) (buffer.get(at + LEVEL_OFFSET) | CAPABLE_RESPONDER));

@@ -11,7 +11,10 @@ import java.nio.ByteBuffer;
  * </pre>
  */
 public final class Relay {
-    /** Length of the header. The MTU calculation leaves 12 bytes unused in a data packet, so the header always fits. */
+    /**
+     * Length of the relay header. The MTU calculation leaves 12 bytes unused in a data packet, so adding this header
+     * never makes a packet exceed the MTU.
+     */
     public static final int HEADER_BYTES = 8;
 
     /** Maximum length of a relayed packet. Every IP network carries this size. */

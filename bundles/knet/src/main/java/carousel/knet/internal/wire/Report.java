@@ -22,7 +22,9 @@ import java.util.List;
  * </pre>
  */
 public final class Report {
-    /** Maximum length of the packet. It fits the smallest MTU even if it is relayed and has the longest HMAC. */
+    /**
+     * The maximum length of a report packet. Even with a relay header and the longest HMAC, it fits the smallest MTU.
+     */
     public static final int MAX_BYTES = 380;
 
     private static final int COMMON_HEADER_BYTES = 6;

@@ -9,7 +9,7 @@ import java.util.Map;
 final class CmapJson {
     private CmapJson() {}
 
-    /** Returns one object with a member for each key. */
+    /** Returns a JSON object with one property for each cmap key. */
     static String of(Map<String, CmapValue> entries) {
         JsonObject keys = new JsonObject();
         entries.forEach((key, value) -> keys.with(key, withValue(new JsonObject(), value)));

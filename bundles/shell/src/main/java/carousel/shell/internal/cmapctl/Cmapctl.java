@@ -238,7 +238,8 @@ final class Cmapctl {
     }
 
     /**
-     * Reads up to 1 MiB of a file, which is more than a value may hold. Relative names resolve against the directory.
+     * Reads a file up to 1 MiB, which is more than any cmap value can hold. A relative file name is resolved against
+     * {@code directory}.
      */
     static byte[] readFile(Path directory, String file) throws IOException {
         try (var stream = Files.newInputStream(directory.resolve(file))) {

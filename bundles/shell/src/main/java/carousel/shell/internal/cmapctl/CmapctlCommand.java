@@ -49,8 +49,8 @@ public final class CmapctlCommand implements KeyNames {
     }
 
     /**
-     * Supplies the caller's files and standard input (in hexadecimal) from session variables. The shell client sets
-     * these when it runs as a standalone tool; their presence also selects the hint on how to quit.
+     * Gives cmapctl access to the caller's files and standard input. When the shell client runs as a standalone tool,
+     * it passes its working directory and its standard input (in hexadecimal) in session variables.
      */
     private record SessionInput(CommandSession session) implements Cmapctl.ToolInput {
         @Override

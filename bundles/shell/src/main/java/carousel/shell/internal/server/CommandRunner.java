@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the command lines of one connection sequentially on a dedicated thread.
  *
- * <p>Gogo runs a command as a job on other threads and writes through interruptible channels. An interrupt can close
- * the session's output permanently, or hit a job before its thread has started, and that job never finishes. An
- * interrupt therefore closes the whole session, which interrupts all its threads. The next line gets a new session with
- * the same variables. A command that ignores the interrupt is abandoned, and its output is discarded.
+ * <p>Interrupting a command closes the whole Gogo shell session, which interrupts all its threads. The next line gets a
+ * new session with the same variables. A plain thread interrupt would be unsafe: it can close the session's output
+ * channels permanently, or reach a Gogo job before its thread has started, so that the job never finishes. A command
+ * that ignores the interrupt is abandoned, and its output is discarded.
  */
 final class CommandRunner implements Runnable {
     /** The number of lines that a client may send without waiting for their results. */
@@ -36,7 +36,10 @@ final class CommandRunner implements Runnable {
     private volatile CommandSession session;
     private @Nullable Thread executing;
 
-    /** Lines are numbered from 1. An interrupt applies to the oldest unfinished line, even if it has not started. */
+    /**
+     * The number of command lines submitted so far. It identifies the line that an interrupt applies to: the oldest
+     * unfinished one, even if it has not started.
+     */
     private long submittedLines;
 
     private long finishedLines;
@@ -75,7 +78,7 @@ final class CommandRunner implements Runnable {
                 }
             }
         } catch (InterruptedException e) {
-            // Only close() interrupts this thread between two commands.
+            // Between two commands, an interrupt can only come from close(), so exit.
             Thread.currentThread().interrupt();
         } finally {
             session.close();

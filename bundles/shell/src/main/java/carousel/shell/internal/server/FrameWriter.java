@@ -85,7 +85,7 @@ final class FrameWriter implements Runnable {
         if (open && !frames.offer(END)) {
             open = false;
             frames.clear();
-            // If a command has refilled the queue, this offer fails and the closed channel stops the thread.
+            // This fails if a command has refilled the queue. The writer thread then stops when the channel is closed.
             frames.offer(END);
         }
     }

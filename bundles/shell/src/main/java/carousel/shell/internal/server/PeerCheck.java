@@ -32,7 +32,10 @@ final class PeerCheck {
         return true;
     }
 
-    /** Uses reflection, because not every OSGi framework exports the package of the credentials' type. */
+    /**
+     * Returns whether the peer credentials are those of the socket's owner or root. They are read by reflection,
+     * because not every OSGi framework exports the package of their class.
+     */
     private boolean admits(Object credentials) throws IOException {
         try {
             Object user = credentials.getClass().getMethod("user").invoke(credentials);

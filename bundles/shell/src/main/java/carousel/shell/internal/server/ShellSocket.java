@@ -85,7 +85,10 @@ final class ShellSocket implements AutoCloseable {
         Files.delete(socket);
     }
 
-    /** Deletes the socket and temporary directory of a node that has died. */
+    /**
+     * Deletes the socket that a dead node left in a temporary directory, and that directory. The address file contains
+     * the socket's path.
+     */
     private static void removeOldSocketElsewhere(Path address) throws IOException {
         if (!Files.isRegularFile(address)) {
             return;

@@ -136,7 +136,10 @@ public final class OsgiFramework implements Framework {
                 registered);
     }
 
-    /** Returns the bundles without a {@code reference:} location, which the launcher gives to the distribution's. */
+    /**
+     * Returns the bundles that are not part of the distribution. The launcher installs the distribution's bundles with
+     * a {@code reference:} location, which tells them apart.
+     */
     @Override
     public List<DeployedBundle> deployed() {
         return Stream.of(context.getBundles())

@@ -82,7 +82,7 @@ public final class ProvidersCommand {
     private String format(StatusFormatter text) throws CommandFailure, InterruptedException {
         Node running = node;
         if (running == null) {
-            // Print the list anyway: it helps to find out why no node is running. The failure follows below.
+            // Print the list anyway, as it may show why no node is running. Responses.status() then throws.
             ToolOutput.ofCommand().line(text.of(null));
         }
         return text.of(Responses.status(running));

@@ -22,7 +22,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         service = SamCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=sam"})
 public final class SamCommand {
-    /** The actions on an application. */
+    /** The subcommands that act on a supervised application. */
     public static final List<String> ACTIONS = List.of("start", "stop", "fail");
 
     private static final String TIMEOUT_MESSAGE = "The request did not finish within " + Responses.TIMEOUT_SECONDS

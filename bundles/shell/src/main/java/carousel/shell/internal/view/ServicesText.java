@@ -23,7 +23,7 @@ final class ServicesText {
         STANDING_BY("standing by"),
         /** The service is registered but not running: it is not configured, it failed, or no node is running. */
         NOT_ATTACHED("not attached"),
-        /** Its bundle is stopped, or its component is unsatisfied. */
+        /** The service is not registered, because its bundle is stopped or its OSGi component is unsatisfied. */
         NO_SERVICE("no service");
 
         private final String label;
@@ -97,7 +97,8 @@ final class ServicesText {
         Set<String> seen = new HashSet<>();
         for (InstalledService service : services) {
             Map<Integer, String> names = status == null ? Map.of() : status.services();
-            // A local service may share its id with another service. The node then lists it under another number.
+            // Look for the name too: if a LocalService shares its id with another service, the node's status lists it
+            // under a different number.
             String attached = names.containsKey(service.id()) && names.containsValue(service.name())
                     ? service.name()
                     : names.get(service.id());

@@ -16,7 +16,7 @@ import java.util.List;
  * @param count {@code --count}: the number of intervals after which the command exits
  */
 record WatchOptions(boolean usage, boolean json, Duration interval, long count) {
-    private static final char JSON = 'j'; // the help lists only --json, --interval and --count
+    private static final char JSON = 'j'; // The help shows only the long forms of these three options.
     private static final char INTERVAL = 'i';
     private static final char COUNT = 'c';
 

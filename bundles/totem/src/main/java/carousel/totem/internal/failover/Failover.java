@@ -35,7 +35,7 @@ public final class Failover {
     private final Readmission readmission;
     private final LoopTimer timer;
 
-    /** Whether all members support fast eviction (U-1). */
+    /** Whether all members support fast eviction (protocol rule U-1). */
     private boolean isFast;
 
     private boolean isTokenLate;
@@ -101,7 +101,10 @@ public final class Failover {
         return peers.timing();
     }
 
-    /** Returns how long an idle ring holds the token. Fast eviction caps this, as the token is its heartbeat. */
+    /**
+     * Returns how long an idle ring holds the token. With fast eviction the time is capped, because a late token is
+     * what starts failure detection.
+     */
     public long holdNanos(long rotationNanos) {
         long configured = TimeUnit.MILLISECONDS.toNanos(context.settings.holdMillis());
         return isFast ? Math.min(configured, timing().holdNanos(rotationNanos)) : configured;
@@ -121,8 +124,9 @@ public final class Failover {
     }
 
     /**
-     * Records a token visit. Probes the peers if a message is still missing despite retransmissions: a path may drop
-     * large packets, or so many that a fragmented message never arrives whole.
+     * Records a token visit. If a message is still missing despite retransmissions, probes the paths to the peers. A
+     * path may pass the token but drop large packets, or drop so many packets that a fragmented message never arrives
+     * whole.
      */
     public void visited(boolean isMessageStuck, long nowNanos) {
         if (!isMessageStuck) {
@@ -193,7 +197,10 @@ public final class Failover {
         return peers.select(context.members, id -> !peers.isResponsive(id)).isEmpty();
     }
 
-    /** Returns the members with Corosync's timing, in this ring or a forming one that others may have installed. */
+    /**
+     * Returns the legacy nodes (those with Corosync's timing) in the current ring and in the ring being formed. The new
+     * ring counts too, because other members may already have installed it.
+     */
     private NodeSet legacyMembers() {
         NodeSet legacy = peers.select(context.members, peers::isLegacy);
         legacy.addAll(peers.select(context.newMembers, peers::isLegacy));
@@ -220,7 +227,7 @@ public final class Failover {
         if (candidates.size() <= 1) {
             return;
         }
-        // Judge peers only some time after a pause of this node, because their responses may still be in the receive
+        // After this node was paused, wait before declaring peers failed: their responses may still be in the receive
         // queue.
         long steadyNanos = nowNanos - steadySinceNanos;
         boolean isForming = states.is(RingState.COMMIT) || states.is(RingState.RECOVERY);
@@ -243,15 +250,16 @@ public final class Failover {
     }
 
     private boolean isIsolated(NodeSet candidates) {
-        // Let a ring without the lost members finish forming: installing it gives up quorum anyway.
+        // If a ring without the unresponsive members is about to be installed, let it finish. Installing that ring
+        // gives up quorum, just as withdrawing would.
         boolean isAboutToInstall = states.is(RingState.RECOVERY)
                 && candidates.allMatch(id -> id == context.nodeId || peers.isResponsive(id));
         return !isAboutToInstall && detector.isIsolated();
     }
 
     /**
-     * Returns whether the token has been missing long enough to evict a member. By then, a next member that was cut off
-     * with the token has had time to notice its isolation and give up quorum.
+     * Returns whether the token has been missing long enough to evict a member. The wait lets a member that was cut off
+     * while it held the token notice its isolation and give up quorum.
      *
      * @param leadNanos how much earlier to return true, to allow for the delay in publishing the result to the peers
      */
@@ -337,7 +345,10 @@ public final class Failover {
         return FaultLog.seconds(peers.links().unansweredNanos(nodeId));
     }
 
-    /** Returns whether a node is a quarantined legacy node, whose datagrams must be ignored (protocol rule Q-7). */
+    /**
+     * Returns whether a node is a quarantined legacy node (one with Corosync's timing). Its datagrams must be ignored
+     * (protocol rule Q-7).
+     */
     public boolean isExcluded(int nodeId) {
         return legacyQuarantine.isExcluded(nodeId);
     }
@@ -358,8 +369,8 @@ public final class Failover {
     }
 
     /**
-     * Returns whether a join message may be processed. While this node is quarantined, it ignores joins from other
-     * rings unless they need its vote for quorum (protocol rules Q-4, Q-5).
+     * Returns whether a join message may be processed. While this node is quarantined, it ignores join messages from
+     * other rings unless those rings need its vote for quorum (protocol rules Q-4, Q-5).
      */
     public boolean admitsJoin(int sender, boolean isCandidate, NodeSet proc, NodeSet failed) {
         if (!quarantine.isActive()) {
@@ -374,22 +385,25 @@ public final class Failover {
             publish();
             return !isBusyEvicting(proc, failed);
         }
-        // Another member of this node's minority is merging with a ring that this node must not join.
+        // If the sender is a candidate for this node's next ring, it is merging with a ring that this quarantined node
+        // must not join. This node then forms a ring of its own.
         mustWithdraw |= isCandidate;
         return false;
     }
 
     /**
      * Returns whether a join message comes from another ring that is evicting members and does not list this node yet.
-     * A response would make those members candidates again, and both rings would wait for them (protocol rule U-6).
+     * Responding would make the evicted members candidates again, and both rings would wait for them (protocol rule
+     * U-6).
      */
     private boolean isBusyEvicting(NodeSet proc, NodeSet failed) {
         return isEnabled() && !failed.isEmpty() && !proc.contains(context.nodeId) && !peers.isMajority(context.members);
     }
 
     /**
-     * Returns the candidates plus the reachable quarantined nodes if only together they are a majority, and then lifts
-     * the quarantine of legacy nodes. Otherwise returns an empty set (protocol rule Q-4).
+     * Returns the candidates plus the reachable quarantined nodes, if the candidates need those nodes to reach a
+     * majority. In that case it also lifts the quarantine of nodes with Corosync's timing. Otherwise returns an empty
+     * set (protocol rule Q-4).
      */
     public NodeSet neededFor(NodeSet candidates) {
         if (!isEnabled() || quarantine.isActive() || peers.isMajority(candidates)) {
@@ -406,8 +420,9 @@ public final class Failover {
     }
 
     /**
-     * Returns the nodes in a non-member's failed list that this node also marks as failed (protocol rule U-6). A
-     * minority trusts a join that offers it a majority, so that it need not wait for the failed nodes itself.
+     * Returns the nodes that this node should mark as failed because a join message from outside its ring lists them as
+     * failed. Only a node in a minority does this, and only if the message proposes a majority ring that includes it.
+     * It then need not wait for the failed nodes to time out (protocol rule U-6).
      */
     public NodeSet failuresToAdopt(NodeSet proc, NodeSet failed) {
         boolean isTrusted = isEnabled()
@@ -418,7 +433,9 @@ public final class Failover {
         return peers.select(failed, id -> isTrusted && (!context.members.contains(id) || isExcluded(id)));
     }
 
-    /** Records whether the quorum service considers the installed ring quorate. Quorum ends this node's quarantine. */
+    /**
+     * Records whether the quorum service considers the installed ring quorate. If it does, this node's quarantine ends.
+     */
     public void setQuorate(boolean quorate) {
         isQuorumDenied = !quorate;
         if (quorate && states.is(RingState.OPERATIONAL)) {

@@ -38,8 +38,9 @@ public record FailoverTiming(long tokenNanos, long evictionNanos) {
     }
 
     /**
-     * Returns the maximum time that an idle ring holds the token (561 ms by default). This equals Corosync's hold for
-     * two nodes, but is shorter if a slow rotation would make the token late.
+     * Returns the maximum time that the token is held back while the ring is idle (561 ms by default). This equals
+     * Corosync's hold time for two nodes. It is shortened if the token rotates slowly, so that the other nodes do not
+     * consider the token late.
      */
     long holdNanos(long rotationNanos) {
         return Math.max(
@@ -66,7 +67,7 @@ public record FailoverTiming(long tokenNanos, long evictionNanos) {
         return tokenNanos / 6;
     }
 
-    /** Returns how long a failure counts towards a quarantine (2 minutes). */
+    /** Returns how long a node's failure is remembered when deciding whether to quarantine that node (2 minutes). */
     long memoryNanos() {
         return 40 * tokenNanos;
     }

@@ -5,7 +5,7 @@ import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import java.util.concurrent.TimeUnit;
 
-/** Decides which members have failed (U-2), and whether this node is the one that is cut off (U-3, U-4). */
+/** Decides which members have failed, and whether this node is the one that is cut off (protocol rules U-2 to U-4). */
 final class FailureDetector {
     private final RingContext context;
     private final Peers peers;
@@ -16,9 +16,9 @@ final class FailureDetector {
     }
 
     /**
-     * Returns the candidates to evict now: either all unresponsive ones or none (protocol rule U-2). Members adopt each
-     * other's failed lists, so a partial list could spread a false accusation to an unresponsive member that this node
-     * could not consult.
+     * Returns the candidates to evict now: either all unresponsive ones or none (protocol rule U-2). Evicting only some
+     * would be unsafe. An unresponsive member that stayed would adopt this node's list of failed nodes, although it may
+     * still reach those nodes.
      */
     NodeSet failed(NodeSet candidates, boolean isTokenOverdue) {
         NodeSet suspects = peers.select(candidates, id -> !peers.isLegacy(id) && !peers.isResponsive(id));
@@ -26,10 +26,11 @@ final class FailureDetector {
             return suspects;
         }
         NodeSet observers = peers.select(context.members, id -> candidates.contains(id) && !suspects.contains(id));
-        // A minority may evict immediately. A side that may be quorate waits until the other side has given up quorum.
+        // If this node is in a minority, it may evict immediately. Otherwise it waits until the unresponsive members
+        // have had time to give up quorum.
         boolean isMinority = peers.isMajority(peers.select(context.members, suspects::contains));
-        // With a tie-breaker, the other side could become quorate before this side gives up quorum, so only a majority
-        // may evict early.
+        // With a tie-breaker, a partition without a majority can become quorate, possibly before the other partition
+        // has given up quorum. So only a majority may evict before Corosync's timeouts expire.
         boolean isUndecided =
                 peers.settings().hasTieBreaker() && context.members.size() > 2 && !peers.isMajorityWithSelf(observers);
         boolean mayEvict = isMinority
@@ -77,7 +78,7 @@ final class FailureDetector {
                         || links.unansweredWallNanos(id) >= evictionNanos(id) + graceNanos));
     }
 
-    /** Returns whether a member reports that it has formed a majority ring without this node (U-4). */
+    /** Returns whether a member reports that it has formed a majority ring without this node (protocol rule U-4). */
     boolean isEvicted() {
         return !peers.select(
                         context.members, id -> hasLeft(id) && peers.note(id).hasMajority())
@@ -85,8 +86,9 @@ final class FailureDetector {
     }
 
     /**
-     * Returns the candidates that will not join, because they are quarantined or have left the ring and have a bad
-     * path. Returns none unless the rest is a majority (protocol rule Q-5).
+     * Returns the candidates that will not join the next ring: they are quarantined, or they have left this ring and
+     * the path to them is unhealthy. Returns an empty set unless the other candidates are a majority (protocol rule
+     * Q-5).
      */
     NodeSet withdrawn(NodeSet candidates) {
         NodeSet withdrawn = peers.select(
@@ -102,7 +104,8 @@ final class FailureDetector {
     }
 
     /**
-     * Returns whether the node reports a newer ring than this node has committed to, which cannot include this node.
+     * Returns whether a peer reports a newer ring than the one this node has committed to. Such a ring cannot include
+     * this node.
      */
     private boolean hasLeft(int nodeId) {
         return Long.compareUnsigned(peers.note(nodeId).ringSequence(), context.ringId.sequence()) > 0;

@@ -5,7 +5,10 @@ import carousel.totem.internal.RingContext;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The quarantine state of one node: its recent failures, and how long its links must still be healthy. */
+/**
+ * The quarantine state of one node: its recent failures, and how much longer its links must stay healthy before the
+ * quarantine ends (protocol rule Q-3).
+ */
 final class HoldDown {
     private static final int MAX_DOUBLINGS = 5;
 
@@ -14,7 +17,8 @@ final class HoldDown {
     private @Nullable Reason reason;
 
     /**
-     * The number of failures in a row, each within {@link FailoverTiming#memoryNanos} of the last failure or release.
+     * The number of the node's recent failures. Counting restarts if more than {@link FailoverTiming#memoryNanos} has
+     * passed since its last failure or release from quarantine.
      */
     private int failures;
 
@@ -66,7 +70,10 @@ final class HoldDown {
         wasReleasedByAdministrator = byAdministrator;
     }
 
-    /** Returns whether an administrator recently released the node. Slow paths then do not quarantine it again. */
+    /**
+     * Returns whether an administrator recently released the node from quarantine. If so, it is not quarantined again
+     * for slow network paths.
+     */
     boolean isOverridden() {
         return wasReleasedByAdministrator && isRecent();
     }

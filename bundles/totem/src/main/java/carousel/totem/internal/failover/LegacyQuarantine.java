@@ -93,8 +93,8 @@ final class LegacyQuarantine {
         } else {
             clear();
         }
-        // A node outside the majority also adopts the majority's accusations, so that it does not bring an excluded
-        // node back.
+        // Adopt the quarantine requests (accusations) of all nodes in the majority, even if this node is outside it.
+        // Otherwise this node could bring a quarantined node back into the ring.
         NodeSet accusers =
                 peers.select(id -> peers.isReachable(id) && peers.note(id).hasMajority());
         Map<Integer, Accusation> accused = new TreeMap<>();
@@ -102,7 +102,8 @@ final class LegacyQuarantine {
                 .forEach(id -> peers.note(id).accusations().forEach(other -> accused.put(other.nodeId(), other)));
         accusations().forEach(own -> accused.put(own.nodeId(), own));
         accused.keySet().retainAll(legacy);
-        // Exclusion works only if all reachable legacy nodes are accused: any other would keep inviting them back.
+        // Quarantine works only if it covers all reachable legacy nodes. A legacy node that stayed in the ring would
+        // keep bringing the quarantined ones back.
         boolean isEnforceable = peers.isMajorityWithSelf(hasMajority ? witnesses : accusers)
                 && legacy.stream()
                         .filter(id -> context.members.contains(id) || peers.isReachable(id))
@@ -111,8 +112,8 @@ final class LegacyQuarantine {
     }
 
     /**
-     * Returns the nodes that may receive the ring's datagrams, or null for all. An excluded member gets none, because
-     * receiving only some join messages could keep it quorate for another consensus timeout.
+     * Returns the nodes that may receive the ring's datagrams, or null for all nodes. A quarantined member gets no
+     * datagrams at all, because receiving only some join messages could keep it quorate for another consensus timeout.
      */
     @Nullable
     NodeSet recipients() {
@@ -204,7 +205,7 @@ final class LegacyQuarantine {
         }
     }
 
-    /** Ends the quarantine of all legacy nodes, as far as this node enforces it. */
+    /** Makes this node stop quarantining any legacy node. Other nodes may continue to quarantine them. */
     void clear() {
         excluded = Map.of();
         for (Suspect suspect : suspects.values()) {

@@ -5,8 +5,9 @@ import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 
 /**
- * Detects that this node delays the ring without being evicted (Q-2). It adds up the time during which its paths to a
- * majority are slow, lossy or interrupted. Healthy time reduces that sum at a tenth of the rate.
+ * Detects that this node's network paths are bad enough to slow the ring, but not bad enough to get it evicted
+ * (protocol rule Q-2). It adds up the time during which the paths to a majority are slow, lossy or interrupted. Every
+ * ten seconds of healthy paths subtract one second.
  */
 final class PathQuality {
     private static final int RECOVERY_DIVISOR = 10;
@@ -19,8 +20,8 @@ final class PathQuality {
     private long badNanos;
 
     /**
-     * Like {@code badNanos}, the accumulated time with bad paths, but reset unless a majority reports no trouble
-     * itself.
+     * The accumulated time with bad paths for which this node is to blame. It returns to 0 whenever fewer than a
+     * majority of the nodes report healthy paths of their own.
      */
     private long blamedNanos;
 
@@ -33,7 +34,7 @@ final class PathQuality {
         this.peers = peers;
     }
 
-    /** Adds or subtracts the time since the previous check, depending on whether the paths are bad now. */
+    /** Updates the accumulated time with bad paths: it grows if the paths are bad now, and otherwise shrinks. */
     void update(long elapsedNanos) {
         boolean wasPaused = peers.links().sinceOwnPauseNanos() < peers.timing().responsiveNanos();
         isBadNow = !wasPaused && peers.isMajority(peers.select(id -> peers.isSlow(id) || isInterrupted(id)));
@@ -62,7 +63,10 @@ final class PathQuality {
         return peers.isLegacy(nodeId) ? !areOthersDegraded : !peers.note(nodeId).isDegraded();
     }
 
-    /** Returns whether the path to a member is silent or very lossy. A Corosync daemon may just be paused. */
+    /**
+     * Returns whether the path to a member is silent or very lossy. Always false for a member with Corosync's timing,
+     * because its silence may only mean that it is paused.
+     */
     private boolean isInterrupted(int nodeId) {
         return context.members.contains(nodeId)
                 && !peers.isLegacy(nodeId)
@@ -70,7 +74,10 @@ final class PathQuality {
                         || peers.links().lossPercent(nodeId) >= Peers.MAX_LOSS_PERCENT);
     }
 
-    /** Returns the time with bad paths that triggers a quarantine. A single outage causes an eviction before that. */
+    /**
+     * Returns the accumulated time with bad paths that triggers a quarantine. It exceeds the eviction time, so a single
+     * long outage leads to an eviction instead.
+     */
     private long limitNanos() {
         return Math.max(
                 peers.timing().evictionNanos() * 3 / 2, 3 * peers.timing().slowNanos());
@@ -83,7 +90,8 @@ final class PathQuality {
     }
 
     /**
-     * Returns whether a quarantine is near, so that {@link #isAtFault} needs fresh {@link RingNote}s from the peers.
+     * Returns whether this node is close to quarantining itself. {@link #isAtFault} then needs fresh {@link RingNote}s
+     * from the peers.
      */
     boolean wantsNotes() {
         return blamedNanos > limitNanos() / 2;
@@ -110,7 +118,10 @@ final class PathQuality {
                 peers.select(id -> mayBeFine(id) && (peers.isLegacy(id) ? peers.isSlow(id) : confirmsMajority(id))));
     }
 
-    /** Returns whether a peer reports a majority ring. Ignores reports that may predate a cluster-wide fault. */
+    /**
+     * Returns whether a peer reports that its ring has a majority. A report counts only if it was sent well after this
+     * node's paths went bad, because the fault may affect the whole cluster.
+     */
     private boolean confirmsMajority(int nodeId) {
         long maxAgeNanos = context.loop.nanoTime()
                 - blamedSinceNanos

@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Interprets the link layer's measurements of the other nodes, and counts their votes. */
 final class Peers {
-    /** The round-trip loss (about 45 % in each direction) that fast retransmission can no longer hide. */
+    /**
+     * The percentage of lost round trips at which fast retransmission can no longer compensate for the loss. It equals
+     * about 45 % loss in each direction.
+     */
     static final int MAX_LOSS_PERCENT = 70;
 
     /**
-     * The share of lost round trips from which a path is unhealthy. Such loss delays the ring if a legacy node
-     * retransmits the token late, or if a fragmented message never arrives whole.
+     * A path that loses at least this percentage of round trips is unhealthy. Such loss delays the ring if a node with
+     * Corosync's timing retransmits the token late, or if a fragmented message never arrives whole.
      */
     private static final int MAX_HEALTHY_LOSS_PERCENT = 28;
 
@@ -30,7 +33,7 @@ final class Peers {
     private boolean hasLegacyPeer;
     private boolean isMessageStuck;
 
-    /** The notes that were decoded during the current {@link #withCachedNotes} call, or null outside of one. */
+    /** The peers' decoded status notes, by node id. Null except during {@link #withCachedNotes}. */
     private @Nullable Map<Integer, RingNote> cachedNotes;
 
     Peers(RingContext context) {
@@ -83,7 +86,10 @@ final class Peers {
         return select(configured, condition);
     }
 
-    /** Runs a task that reads each peer's note many times. No report can arrive while it runs on the event loop. */
+    /**
+     * Runs a task during which each peer's status note is decoded only once. The notes cannot change meanwhile, because
+     * the task runs on the event loop, which also receives them.
+     */
     void withCachedNotes(Runnable task) {
         cachedNotes = new HashMap<>();
         try {
@@ -102,19 +108,21 @@ final class Peers {
     }
 
     /**
-     * Returns whether the node uses Corosync's timing: a Corosync daemon, or an older or so configured Carousel node.
+     * Returns whether the node detects failures with Corosync's timeouts. It is then a Corosync daemon, an older
+     * Carousel node, or a Carousel node that is configured to use those timeouts.
      */
     boolean isLegacy(int nodeId) {
         return !links().isCapable(nodeId);
     }
 
-    /** Returns whether no probe to the node has been unanswered for {@link FailoverTiming#responsiveNanos}. */
+    /** Returns whether the node answers probes promptly, that is, within {@link FailoverTiming#responsiveNanos}. */
     boolean isResponsive(int nodeId) {
         return links().unansweredNanos(nodeId) < timing.responsiveNanos();
     }
 
     /**
-     * Returns whether the node has been silent for so long that a mere process exit would have been detected by now.
+     * Returns whether the node has not answered probes for a long time. If only its process had exited, the link layer
+     * would have detected that sooner.
      */
     boolean isSilent(int nodeId) {
         return links().unansweredNanos(nodeId) >= 2 * timing.responsiveNanos();
@@ -141,7 +149,9 @@ final class Peers {
                 && links().lossPercent(nodeId) < MAX_HEALTHY_LOSS_PERCENT;
     }
 
-    /** Returns whether a message has been missing for long, which stops all deliveries after it. */
+    /**
+     * Returns whether a ring message has been missing for a long time, which blocks the delivery of all later messages.
+     */
     boolean isMessageStuck() {
         return isMessageStuck;
     }

@@ -33,7 +33,10 @@ final class Quarantine {
         return holdDown.isActive();
     }
 
-    /** Counts a separation from the majority, and enters quarantine if there was another recently (rule Q-1). */
+    /**
+     * Records that this node lost contact with the majority. Enters quarantine if that has happened repeatedly within a
+     * short time (protocol rule Q-1).
+     */
     void separated() {
         int failures = holdDown.countFailure();
         if (failures > 1 && !peers.isMajority(context.members) && peers.isQuarantineEnabled()) {
@@ -41,7 +44,7 @@ final class Quarantine {
         }
     }
 
-    /** Enters quarantine because this node's paths delay the ring. */
+    /** Enters quarantine because this node's network paths slow down the ring (protocol rule Q-2). */
     void degraded(Reason why, String evidence) {
         holdDown.countFailure();
         enter(why, evidence);
@@ -59,8 +62,8 @@ final class Quarantine {
     }
 
     /**
-     * Ends an active quarantine when the links have been healthy for long enough (Q-3) or the cluster needs this node
-     * (Q-4).
+     * Ends an active quarantine when the links have been healthy for long enough (protocol rule Q-3), or when the
+     * cluster needs this node for quorum (protocol rule Q-4).
      *
      * @param wasPaused whether this node was not scheduled for a long time since the previous call
      */
@@ -73,8 +76,8 @@ final class Quarantine {
         if (!mayBeNeededBy(outside)) {
             dispensableAtNanos = nowNanos;
         }
-        // Wait before concluding that this node is needed: links recover one by one, and those to Corosync daemons
-        // last.
+        // Wait before concluding that the others need this node for quorum. After an outage, links recover one by one,
+        // and links to Corosync daemons recover last.
         long graceNanos = outside.allMatch(peers::isLegacy)
                 ? peers.timing().tokenNanos()
                 : peers.timing().graceNanos();
@@ -95,13 +98,15 @@ final class Quarantine {
         if (!available.allMatch(peers::isLegacy)) {
             return true; // a Carousel node reports that it has no quorum
         }
-        // Corosync daemons do not report their quorum, so count their votes. isNeededFor also checks their join
-        // messages.
+        // Corosync daemons do not report whether they are quorate, so calculate it from their votes.
         NodeSet all = peers.select(id -> outside.contains(id) || context.members.contains(id));
         return !peers.isMajority(available) && peers.isMajorityWithSelf(all);
     }
 
-    /** Returns whether the ring that a join proposes is a majority only with quarantined nodes such as this one. */
+    /**
+     * Returns whether the members that a join message proposes form a majority only if quarantined nodes, such as this
+     * one, are counted.
+     */
     boolean isNeededFor(NodeSet proposed) {
         return peers.isMajorityWithSelf(proposed)
                 && !peers.isMajority(

@@ -23,7 +23,9 @@ final class QuarantinedPeers {
     }
 
     /**
-     * Rebuilds the list from the peers that report their own quarantine and the excluded legacy nodes. Logs changes.
+     * Rebuilds the list of quarantined nodes and logs any changes. The list consists of the peers that report being
+     * quarantined, and of the {@code excluded} nodes, which cannot report this themselves (Corosync nodes, for
+     * example).
      */
     void update(List<Accusation> excluded) {
         Map<Integer, QuarantinedNode> current = new TreeMap<>();
@@ -79,12 +81,15 @@ final class QuarantinedPeers {
         return true;
     }
 
-    /** Returns as many pending release requests as fit into a {@link RingNote}. The rest are sent later. */
+    /**
+     * Returns the nodes that this node asks to be released from quarantine, as many as fit into one {@link RingNote}.
+     * The rest are sent later.
+     */
     List<Integer> releases() {
         return releases.toList().subList(0, Math.min(releases.size(), RingNote.MAX_RELEASES));
     }
 
-    /** Returns the nodes whose release this node or a peer currently requests. */
+    /** Returns the nodes that this node or a peer currently asks to be released from quarantine. */
     NodeSet requestedReleases() {
         NodeSet requested = new NodeSet();
         requested.addAll(releases);

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Keeps an evicted node and the majority apart until the path between them works in both directions (U-5). Otherwise each
- * datagram from a node that receives nothing would stall the ring for another eviction time.
+ * Keeps an evicted node from rejoining the majority until the path between them works in both directions (protocol rule
+ * U-5). Otherwise a node that can send but not receive would stall the ring with each datagram, until it is evicted
+ * again.
  */
 final class Readmission {
     private final RingContext context;
@@ -25,7 +26,7 @@ final class Readmission {
         separatedFrom.add(nodeId);
     }
 
-    /** Forgets the nodes that are members again. */
+    /** Stops tracking the separated nodes that are members of the newly installed ring. */
     void installed() {
         separatedFrom.removeIf(context.members::contains);
         slowSinceNanos.keySet().retainAll(separatedFrom);

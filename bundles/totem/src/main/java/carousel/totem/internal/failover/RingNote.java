@@ -11,18 +11,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that a member publishes to its peers through the link layer, independently of the ring (totem-wire 17).
  *
- * @param isFast whether the node's ring uses fast eviction, so that the node gives up quorum in time when it is isolated
- * @param isTokenOverdue whether the node has not had the token for long enough to evict a member
+ * @param isFast whether the node's ring uses fast eviction, so that the node gives up quorum in time when it is
+ *     isolated
+ * @param isTokenOverdue whether the token has been missing for so long that the node may evict a member
  * @param hasMajority whether the responsive members of the node's ring are quorate
  * @param isDegraded whether the node recently paused or had bad paths to a majority, so that it cannot judge others
- * @param wantsNotes whether the node needs current notes to decide on its quarantine
- * @param toggle alternates while a peer wants notes, because the link layer sends a note promptly only if it has changed
- * @param ringSequence the sequence of the node's installed ring
+ * @param wantsNotes whether the node needs fresh notes from its peers to decide whether to quarantine itself
+ * @param toggle alternates while a peer wants notes, because the link layer sends a note promptly only if it has
+ *     changed
+ * @param ringSequence the sequence number of the node's installed ring
  * @param evictionMillis the node's own eviction time
  * @param quarantine why the node is quarantined, or null if it is not
  * @param remainingSeconds how much longer the links of the quarantined node must stay healthy
- * @param releases the nodes that an administrator has released on this node
- * @param accusations the legacy nodes that this node wants quarantined
+ * @param releases the nodes that an administrator of this node has released from quarantine
+ * @param accusations the nodes with Corosync's timing that this node wants quarantined
  */
 record RingNote(
         boolean isFast,

@@ -30,7 +30,7 @@ public final class Commitment {
         this.gathering = gathering;
     }
 
-    /** Creates the commit token. Only the representative does this (K-1). */
+    /** Creates the commit token. Only the representative does this (protocol rule K-1). */
     public ByteBuffer create(NodeSet members) {
         RingId ringId = new RingId(context.nodeId, context.ringSequenceMax + RING_SEQUENCE_STEP);
         ByteBuffer token = context.lastToken.begin(CommitToken.length(members.size()));
@@ -104,7 +104,7 @@ public final class Commitment {
         return CommitToken.tokenSeq(token, at) == 2 * CommitToken.addrEntries(token, at);
     }
 
-    /** Writes this node's state of the old ring into the token and returns the new ring's id (K-2). */
+    /** Writes this node's state of the old ring into the token and returns the new ring's id (protocol rule K-2). */
     public RingId fillEntry(ByteBuffer token) {
         int entries = CommitToken.addrEntries(token, 0);
         int index = CommitToken.membIndex(token, 0);
@@ -124,8 +124,8 @@ public final class Commitment {
     }
 
     /**
-     * Persists the ring sequence before any other node learns of it (K-2.5). If that fails, stops the member and
-     * returns false.
+     * Saves the new ring's sequence number before any other node learns of it (protocol rule K-2.5). If saving fails,
+     * stops this ring member and returns false.
      */
     public boolean store(RingId ringId) {
         try {
@@ -145,7 +145,10 @@ public final class Commitment {
         context.statistics.count(RingCounter.MEMB_COMMIT_TOKEN_TX);
     }
 
-    /** Flags each member of our old ring that has fewer of its messages than another (protocol rule K-2.3). */
+    /**
+     * Marks in the commit token each member of this node's old ring that lacks messages which another member of that
+     * ring has received (protocol rule K-2.3).
+     */
     private void markMembersWithGaps(ByteBuffer token, int lastIndex) {
         int highest = context.ringWindow.aru();
         for (int i = 0; i <= lastIndex; i++) {

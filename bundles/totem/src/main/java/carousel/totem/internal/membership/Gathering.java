@@ -21,8 +21,8 @@ import java.util.Random;
  */
 public final class Gathering {
     /**
-     * The join interval is multiplied by the number of candidates divided by this value, because every candidate sends
-     * join messages to every other (protocol rule G-9).
+     * Slows down join messages in large rings, where every node receives them from every other: the interval between
+     * them is multiplied by (number of candidates / this value) (protocol rule G-9).
      */
     private static final int CANDIDATES_PER_JOIN_INTERVAL = 6;
 
@@ -33,7 +33,7 @@ public final class Gathering {
     private final NodeSet proc = new NodeSet();
 
     private final NodeSet failed = new NodeSet();
-    /** Nodes whose last join had the same candidates and failed nodes as ours. */
+    /** The nodes whose last join message listed the same candidates and failed nodes as this node does. */
     private final NodeSet consensus = new NodeSet();
 
     private final NodeSet theirProc = new NodeSet();
@@ -61,7 +61,7 @@ public final class Gathering {
         delayedJoin = context.newTimer(this::broadcastJoin);
     }
 
-    /** Starts a gather round: sends a join and waits for the joins of the other nodes (G-1). */
+    /** Starts a gather round: sends a join message and waits for those of the other nodes (protocol rule G-1). */
     public void begin() {
         proc.add(context.nodeId);
         proc.addAll(states.failover().neededFor(candidates()));
@@ -71,7 +71,7 @@ public final class Gathering {
         context.start(consensusTimer, context.settings.consensusMillis());
     }
 
-    /** Ends the round when the members have agreed and the commit token takes over (K-2). */
+    /** Ends the round when the members have agreed and the commit token takes over (protocol rule K-2). */
     public void stop() {
         joinTimer.cancel();
         consensusTimer.cancel();
@@ -79,8 +79,8 @@ public final class Gathering {
     }
 
     /**
-     * Resets the candidates to the members of the ring being installed (I-7). Clears the consensus so that it does not
-     * carry over to the next round.
+     * Resets the candidates to the members of the ring being installed, and forgets which nodes agreed, so that their
+     * agreement does not count in the next gather round (protocol rule I-7).
      */
     public void installed() {
         proc.setTo(context.newMembers);
@@ -90,14 +90,19 @@ public final class Gathering {
         context.statistics.continuousGather = 0;
     }
 
-    /** Asks the other members to exclude this node, because it receives the token but no messages (T-12). */
+    /**
+     * Asks the other members to exclude this node, because it receives the token but no messages (protocol rule T-12).
+     */
     public void reportFailedToReceive() {
         failedToReceive = true;
         failed.add(context.nodeId);
         states.gather(GatherReason.FAILED_TO_RECEIVE);
     }
 
-    /** Marks a node whose process has exited as failed, which avoids the token and consensus timeouts (G-8). */
+    /**
+     * Marks a node whose process has exited as failed, which avoids the token and consensus timeouts (protocol rule
+     * G-8).
+     */
     public void memberGone(int nodeId) {
         boolean isRelevant = switch (states.current()) {
             case OPERATIONAL -> context.members.contains(nodeId);
@@ -115,7 +120,7 @@ public final class Gathering {
         }
     }
 
-    /** Marks nodes as failed without waiting for the token and consensus timeouts (U-2). */
+    /** Marks nodes as failed without waiting for the token and consensus timeouts (protocol rule U-2). */
     public void fail(NodeSet nodes, GatherReason reason) {
         proc.addAll(nodes);
         failed.addAll(nodes);
@@ -138,8 +143,8 @@ public final class Gathering {
     }
 
     /**
-     * Adds the sender of a message or merge detect from another ring to the candidates and enters GATHER. In GATHER,
-     * ignores senders that are already candidates (totem-protocol 5).
+     * Handles a multicast or merge detection message from another ring: makes its sender a candidate for the next ring
+     * and enters GATHER. In GATHER, a sender that is already a candidate is ignored (totem-protocol 5).
      */
     public void foreignDatagramReceived(int sender, GatherReason whenOperational, GatherReason whenGather) {
         if (sender == 0
@@ -202,18 +207,23 @@ public final class Gathering {
         boolean isOld = Long.compareUnsigned(ringSequence, context.ringId.sequence()) < 0;
         return switch (states.current()) {
             case OPERATIONAL ->
-                // J-1: ignore a join that lists this node as failed, and a member's late join from before this ring.
+                // Ignore a join message that lists this node as failed, or that a member sent before the current ring
+                // formed (protocol rule J-1).
                 !theirFailed.contains(context.nodeId) && !(isOld && context.members.contains(sender));
             case GATHER -> !isOutdatedAccusation(sender, ringSequence);
-            // J-2, J-6: only joins from the new ring's members count, and stale ones only if they add a candidate.
+            // Accept join messages only from members of the forming ring. One that was sent before that ring was
+            // proposed must also name a new candidate (protocol rules J-2, J-6).
             case COMMIT ->
                 (!isOld || (sender != context.nodeId && namesFurtherCandidate()))
                         && context.newMembers.contains(sender);
-            case RECOVERY -> !isOld && context.newMembers.contains(sender); // J-2: current joins of new members only
+            case RECOVERY -> !isOld && context.newMembers.contains(sender);
         };
     }
 
-    /** Returns whether a member's join lists failed nodes but predates the installed ring (protocol rule U-7). */
+    /**
+     * Returns whether a member's join message lists failed nodes but was sent before the current ring was installed,
+     * which makes that list out of date (protocol rule U-7).
+     */
     private boolean isOutdatedAccusation(int sender, long ringSequence) {
         return states.failover().isEnabled()
                 && !theirFailed.isEmpty()
@@ -222,8 +232,8 @@ public final class Gathering {
     }
 
     /**
-     * Returns whether the sender of the join has learned of another candidate since it agreed to the ring. It will then
-     * reject the commit token, so waiting for the token timeout is pointless (protocol rule J-6).
+     * Returns whether the join message names a candidate that this node does not know. Its sender will then reject the
+     * commit token, so this node need not wait for the token timeout (protocol rule J-6).
      */
     private boolean namesFurtherCandidate() {
         for (int i = 0; i < theirProc.size(); i++) {
@@ -245,7 +255,7 @@ public final class Gathering {
                 return;
             }
         } else if (!(proc.containsAll(theirProc) && failed.containsAll(theirFailed))
-                && !failed.contains(sender)) { // G-7: joins from failed nodes are not merged
+                && !failed.contains(sender)) { // Ignore a failed sender's node lists (protocol rule G-7).
             merge(sender);
             return;
         }
@@ -269,9 +279,9 @@ public final class Gathering {
     }
 
     /**
-     * Merges a join's candidates and failed nodes into ours (protocol rule J-3d). A non-member's failed list is usually
-     * ignored, so this may add nothing, and a running gather round then continues without a new join. Otherwise nodes
-     * that disagree would answer each other's joins forever, and their consensus timers would never expire.
+     * Adds the candidates and failed nodes of a join message to this node's lists (protocol rule J-3d). If that changes
+     * neither list, a running gather round continues and no new join message is sent. Otherwise nodes that disagree
+     * would answer each other forever, and their consensus timers would never expire.
      */
     private void merge(int sender) {
         int known = proc.size() + failed.size();
@@ -292,14 +302,14 @@ public final class Gathering {
         }
     }
 
-    /** Returns whether every candidate that has not failed agrees with this node (G-4). */
+    /** Returns whether every candidate that has not failed agrees with this node (protocol rule G-4). */
     private boolean isAgreed() {
         return consensus.containsAll(candidates());
     }
 
     /**
-     * Handles the consensus timeout. Waits for the commit token if all candidates agree (G-5), and otherwise marks the
-     * missing ones as failed (G-6).
+     * Handles the consensus timeout. Waits for the commit token if all candidates agree (protocol rule G-5), and
+     * otherwise marks the missing ones as failed (protocol rule G-6).
      */
     private void roundEnded() {
         countRound();
@@ -311,7 +321,9 @@ public final class Gathering {
         }
     }
 
-    /** Starts a new round because the commit token did not arrive after all candidates had agreed (G-5). */
+    /**
+     * Starts a new round because the commit token did not arrive after all candidates had agreed (protocol rule G-5).
+     */
     public void tokenTimedOut() {
         countRound();
         if (isAgreed()) {
@@ -321,7 +333,7 @@ public final class Gathering {
         }
     }
 
-    /** Marks every candidate that has not agreed as failed and starts a new round (G-6). */
+    /** Marks every candidate that has not agreed as failed and starts a new round (protocol rule G-6). */
     private void failUnresponsiveCandidates() {
         context.statistics.count(RingCounter.CONSENSUS_TIMEOUTS);
         for (int i = 0; i < proc.size(); i++) {
@@ -332,7 +344,7 @@ public final class Gathering {
         states.gather(GatherReason.CONSENSUS_TIMEOUT);
     }
 
-    /** Counts a round and logs a warning if too many rounds in a row have not formed a ring (P-3). */
+    /** Counts a round and logs a warning if too many rounds in a row have not formed a ring (protocol rule P-3). */
     private void countRound() {
         if (++context.statistics.continuousGather > Statistics.MAX_QUIET_ROUNDS) {
             RingContext.MAIN_LOG.warn(
@@ -348,15 +360,13 @@ public final class Gathering {
         context.start(joinTimer, joinMillis());
     }
 
-    /**
-     * Sends a join, immediately or after a delay (G-3). The delay uses a timer because the event loop must not sleep.
-     */
+    /** Sends a join message, immediately or after a delay (protocol rule G-3). */
     private void sendJoin() {
         long maxDelayMillis = context.settings.sendJoinMillis();
         if (maxDelayMillis == 0 && joinIntervalFactor() < 2) {
             broadcastJoin();
         } else if (!delayedJoin.isRunning()) {
-            // G-9: in a large ring, a short delay lets one join carry several changes.
+            // In a large ring, wait briefly so that one join message reports several changes (protocol rule G-9).
             context.start(delayedJoin, maxDelayMillis == 0 ? joinMillis() / 8 : random.nextInt((int) maxDelayMillis));
         }
     }
@@ -366,8 +376,8 @@ public final class Gathering {
     }
 
     /**
-     * Returns the interval between joins. It grows with the number of candidates so that the rate of received joins
-     * stays constant, but only up to a tenth of the consensus timeout (G-9).
+     * Returns the interval between this node's join messages. It grows with the number of candidates, up to a tenth of
+     * the consensus timeout, so that each node receives them at a constant rate (protocol rule G-9).
      */
     private long joinMillis() {
         long configured = context.settings.joinMillis();
@@ -375,7 +385,10 @@ public final class Gathering {
                 configured, Math.min(configured * joinIntervalFactor(), context.settings.consensusMillis() / 10));
     }
 
-    /** Sends the leave message: a join with this node as the last entry of the failed list. */
+    /**
+     * Announces that this node leaves the ring, with a join message that lists it as the last failed node (protocol
+     * rule X-1).
+     */
     public void sendLeave() {
         NodeSet self = new NodeSet();
         self.setTo(context.nodeId);

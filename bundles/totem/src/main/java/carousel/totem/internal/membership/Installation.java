@@ -18,8 +18,8 @@ import carousel.totem.internal.wire.ValidationResult;
 import java.util.List;
 
 /**
- * The steps that replace the old ring with the recovered one. {@link RingStates#install} calls them in the required
- * order (I rules of totem-protocol 10).
+ * The steps that replace the old ring with the new one after recovery. {@link RingStates#install} calls them in the
+ * required order (totem-protocol, section 10).
  */
 public final class Installation {
     private final RingContext context;
@@ -33,15 +33,18 @@ public final class Installation {
         this.delivery = delivery;
     }
 
-    /** Inserts the recovered messages into the old ring's window and delivers them up to the first gap (I-1, I-2). */
+    /**
+     * Adds the recovered messages to the old ring's message window, and delivers messages up to the first missing one
+     * (protocol rules I-1, I-2).
+     */
     public void deliverRecovered() {
         decapsulate();
         delivery.deliverContiguous(context.ringWindow);
     }
 
     /**
-     * Reports the transitional configuration: the old members that move to the new ring, and those that left (I-3,
-     * I-4).
+     * Reports the transitional configuration: the old members that move to the new ring, and those that left (protocol
+     * rules I-3, I-4).
      */
     public void announceTransition(NodeSet transitional) {
         left.setToDifference(context.members, transitional);
@@ -57,7 +60,7 @@ public final class Installation {
         }
     }
 
-    /** Delivers the remaining messages of the old ring, except those from members that left (I-5). */
+    /** Delivers the remaining messages of the old ring, except those from members that left (protocol rule I-5). */
     public void deliverAfterGaps(NodeSet transitional) {
         context.waitingForTransition = true;
         delivery.deliverAfterGaps(context.ringWindow, transitional);
@@ -77,7 +80,10 @@ public final class Installation {
         context.transitionalStreams = true;
     }
 
-    /** Discards the partial messages of members that left and reports the regular configuration (I-6, I-8). */
+    /**
+     * Discards the partly reassembled messages of members that left, and reports the new ring's membership to the
+     * listener (protocol rules I-6, I-8).
+     */
     public void announceRing() {
         for (int i = 0; i < left.size(); i++) {
             delivery.forget(left.get(i));
@@ -97,7 +103,7 @@ public final class Installation {
         return silent;
     }
 
-    /** Decapsulates the old ring's messages from the recovery messages (I-1). */
+    /** Extracts the old ring's messages from the recovery messages that carry them (protocol rule I-1). */
     private void decapsulate() {
         MessageWindow recovered = context.recoveryWindow;
         MessageWindow old = context.ringWindow;

@@ -10,16 +10,18 @@ import carousel.totem.internal.wire.RingIdField;
 import java.nio.ByteBuffer;
 
 /**
- * Ensures that the surviving members of the old ring have the same messages before the new ring is installed (R rules
- * of totem-protocol 9).
+ * Ensures that the surviving members of the old ring have the same messages before the new ring is installed
+ * (totem-protocol 9).
  */
 public final class Recovery {
     /**
-     * After this many token visits with nothing left to resend, the token's seq is that of the last recovery message.
+     * After this many token visits in a row at which no member has old messages left to resend, the token's {@code seq}
+     * field is known to be the number of the last resent message.
      */
     private static final int QUIET_VISITS_TO_KNOW_END = 2;
     /**
-     * The number of token visits with nothing left to resend before visits count towards {@link #ROTATIONS_TO_INSTALL}.
+     * The number of token visits in a row at which no member has old messages left to resend. Only once it is reached
+     * does the count for {@link #ROTATIONS_TO_INSTALL} start.
      */
     private static final int QUIET_VISITS_TO_COUNT = 3;
     /** The ring is installed after this many token visits in a row at which all members have all recovery messages. */
@@ -27,8 +29,8 @@ public final class Recovery {
 
     private final RingContext context;
     /**
-     * The members of the old ring that move to the new one (protocol rule R-2). Only their old messages are still
-     * delivered after a missing message (I-5).
+     * The members of the old ring that move to the new one (protocol rule R-2). If a message of the old ring is lost,
+     * the messages after it are delivered only if one of these members sent them (protocol rule I-5).
      */
     private final NodeSet transitional = new NodeSet();
 
@@ -53,8 +55,8 @@ public final class Recovery {
     }
 
     /**
-     * Computes the transitional members and, if any of them lacks messages of the old ring, queues those messages (R-1
-     * to R-5).
+     * Determines which members move with this node from the old ring to the new one. If any of them lacks messages of
+     * the old ring, queues the old messages for resending (protocol rules R-1 to R-5).
      */
     public void begin(ByteBuffer commit, int at) {
         int startSeq = context.start.messageSeq();
@@ -77,13 +79,13 @@ public final class Recovery {
                 low = SequenceNumber.min(low, CommitToken.aru(commit, entry));
             }
         }
-        if (isSomethingMissing) { // resend the old messages above the lowest aru
+        if (isSomethingMissing) { // resend the old messages that a member may lack (protocol rules)
             queue.begin(context.ringWindow, low, context.ringWindow.highSeq());
             RingContext.LOG.debug("Originated {} messages of ring {}.", queue.size(), context.installedRingId);
         }
     }
 
-    /** Builds the ring's first token. Returns false if it has already been built. */
+    /** Builds the ring's first token (protocol rule R-6). Returns false if it has already been built. */
     public boolean originateToken() {
         if (hasOriginatedToken) {
             return false;
@@ -99,7 +101,10 @@ public final class Recovery {
         return true;
     }
 
-    /** Tracks the progress of recovery at a token visit. Returns true when the new ring must be installed. */
+    /**
+     * Tracks the progress of recovery at a token visit. Returns true when the new ring must be installed (protocol rule
+     * R-7).
+     */
     public boolean visit(ByteBuffer token) {
         if (queue.size() > 0) {
             if (OrfToken.retransFlg(token, 0) == 0) {

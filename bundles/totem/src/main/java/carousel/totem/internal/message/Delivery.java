@@ -5,7 +5,7 @@ import carousel.totem.internal.RingContext;
 import carousel.totem.internal.SequenceNumber;
 import carousel.totem.internal.wire.Mcast;
 
-/** Delivers the messages of a ring in sequence order (D-3 of totem-protocol 12). */
+/** Delivers the messages of a ring in sequence order (protocol rule D-3). */
 public final class Delivery {
     private final RingContext context;
     private final MessageUnpacker unpacker;
@@ -29,8 +29,8 @@ public final class Delivery {
     }
 
     /**
-     * Delivers the remaining messages of the old ring. Skips gaps and messages from nodes that are not in {@code
-     * originators} (I-5).
+     * Delivers the remaining messages of the old ring. Skips missing messages, and messages from nodes that are not in
+     * {@code originators} (protocol rule I-5).
      */
     public void deliverAfterGaps(MessageWindow window, NodeSet originators) {
         while (context.running && SequenceNumber.precedes(context.highDelivered, window.highSeq())) {
@@ -44,7 +44,7 @@ public final class Delivery {
         }
     }
 
-    /** Discards the partly reassembled messages of a node that has left (D-5). */
+    /** Discards the partly reassembled messages of a node that has left (protocol rule D-5). */
     public void forget(int nodeId) {
         unpacker.forget(nodeId);
     }

@@ -114,7 +114,7 @@ public final class MessagePacker {
         }
     }
 
-    /** Queues the partly filled packet when the token arrives (T-6). */
+    /** Queues the partly filled packet for sending. Called when the token arrives (protocol rule T-6). */
     public void flush() {
         Frame frame = staging;
         if (frame != null && queue.size() < usableSlots) {
@@ -125,9 +125,9 @@ public final class MessagePacker {
     /**
      * Moves the last fragment of a partly sent message into a frame of its own.
      *
-     * <p>Members that joined after the first fragment drop the frame with the last one, and all frames up to the next
-     * that ends on a message boundary (totem-wire 10). Other messages in those frames would be lost; if one reported
-     * that a process left its group, the nodes would disagree about group membership.
+     * <p>A member that joined after the first fragment was sent cannot reassemble the message. It drops the frame with
+     * the last fragment, and the following frames until one ends on a message boundary (totem-wire 10). It would thus
+     * lose any other messages in those frames, such as a notice that a process has left its group.
      */
     public void isolatePartlySentMessage() {
         Frame first = queue.peekFirst();
@@ -160,7 +160,10 @@ public final class MessagePacker {
         return frame.start + Mcast.LENGTH;
     }
 
-    /** Copies the parts {@code from} (inclusive) to {@code to} (exclusive) into a new frame. */
+    /**
+     * Copies a frame's packed messages or fragments, from index {@code from} up to {@code to} (exclusive), into a new
+     * frame.
+     */
     private Frame copyOf(Frame frame, int from, int to, int fragmented, int continued) {
         int packet = packet(frame);
         int at = packet + PackedMessages.headerLength(PackedMessages.messageCount(frame.bytes, packet));

@@ -11,9 +11,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Unpacks packets and reassembles fragmented messages (totem-wire 10). Each sender has a second, transitional
- * reassembly buffer for use during service synchronisation, so that a message that was incomplete at the ring change
- * can be continued afterwards (protocol rule D-5).
+ * Unpacks packets and reassembles fragmented messages (totem-wire 10). The messages that services send while they
+ * synchronise after a ring change are reassembled in a second buffer per sender. An ordinary message that was
+ * incomplete at the ring change can thus be continued afterwards (protocol rule D-5).
  */
 public final class MessageUnpacker {
     private final RingContext context;
@@ -24,7 +24,7 @@ public final class MessageUnpacker {
         this.context = context;
     }
 
-    /** Delivers the messages that this frame completes (D-4). */
+    /** Delivers the messages that this frame completes (protocol rule D-4). */
     public void unpack(Frame frame) {
         int sender = Header.nodeId(frame.bytes, frame.start); // may be a node outside the ring, unlike Mcast.systemFrom
         int packet = frame.start + Mcast.LENGTH;

@@ -78,7 +78,7 @@ public final class MessageWindow {
         }
     }
 
-    /** Increments and returns the number of times that this message was found missing (T-9). */
+    /** Increments and returns the number of times that this message was found missing (protocol rule T-9). */
     public int countMiss(int seq) {
         ensureCapacity(seq);
         if (SequenceNumber.precedes(highMissed, seq)) {

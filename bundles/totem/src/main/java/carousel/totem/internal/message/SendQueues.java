@@ -5,7 +5,10 @@ import carousel.totem.internal.RingContext;
 import carousel.totem.internal.wire.GroupHeader;
 import java.nio.ByteBuffer;
 
-/** The two send queues: the normal queue, and the transitional queue that is used during synchronisation (D-6). */
+/**
+ * The two send queues: the normal queue, and the transitional queue that is used during synchronisation (protocol rule
+ * D-6).
+ */
 public final class SendQueues {
     private final RingContext context;
     private final MessagePacker normal;
@@ -53,7 +56,10 @@ public final class SendQueues {
         return true;
     }
 
-    /** Prepares the normal queue to resume sending on a new ring. */
+    /**
+     * Prepares the normal queue for a new ring. The rest of a partly sent message gets its own frame, because new
+     * members drop the frame that contains it.
+     */
     public void resume() {
         normal.isolatePartlySentMessage();
     }

@@ -4,7 +4,10 @@ import carousel.totem.internal.RingContext;
 import carousel.totem.internal.wire.OrfToken;
 import java.nio.ByteBuffer;
 
-/** Limits how many messages a member may send per token visit (F-1, F-2). All numbers are unsigned and may wrap. */
+/**
+ * Limits how many messages a member may send per token visit (protocol rules F-1, F-2). All numbers are unsigned and
+ * may wrap.
+ */
 public final class FlowControl {
     private final RingContext context;
     /** The number of messages sent at the previous token visit (Corosync's my_trc). */
@@ -16,16 +19,16 @@ public final class FlowControl {
         this.context = context;
     }
 
-    /** Resets the state for a new ring (K-2.6). */
+    /** Resets the state for a new ring (protocol rule K-2.6). */
     public void reset() {
         sentLastVisit = 0;
         previousBacklog = 0;
     }
 
     /**
-     * Returns how many messages this member may send at this token visit (protocol rule F-1). If the token counts more
-     * than window_size in flight, only max_messages applies, as in Corosync; otherwise one wrong count could stall the
-     * ring.
+     * Returns how many messages this member may send at this token visit (protocol rule F-1). If the token's flow
+     * control count exceeds window_size, the window is ignored and max_messages is the limit, as in Corosync. Otherwise
+     * one wrong count could stall the ring.
      *
      * @param queueLength the current length of the send queue (Corosync's my_cbl)
      */
@@ -44,7 +47,7 @@ public final class FlowControl {
         return allowed;
     }
 
-    /** Updates the token's flow control count and backlog with this member's figures (F-2). */
+    /** Updates the token's flow control count and backlog with this member's figures (protocol rule F-2). */
     public void account(ByteBuffer token, int queueLength, int sentAndRetransmitted) {
         OrfToken.fcc(token, 0, OrfToken.fcc(token, 0) + sentAndRetransmitted - sentLastVisit);
         OrfToken.backlog(token, 0, OrfToken.backlog(token, 0) + queueLength - previousBacklog);

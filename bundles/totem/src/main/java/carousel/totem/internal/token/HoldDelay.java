@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
  * soon after the last message, and disabled when a request comes after a longer pause.
  */
 final class HoldDelay {
-    /** Longer than 30 token visits take in a ring of Corosync daemons, but shorter than the hold time (rule T-3). */
+    /**
+     * The minimum time between the last message and a token hold. It is longer than a Corosync ring needs to become
+     * idle (30 token visits), but shorter than the hold itself (protocol rule T-3).
+     */
     static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private long trafficNanos;
@@ -30,7 +33,10 @@ final class HoldDelay {
         return nowNanos - trafficNanos >= delayNanos;
     }
 
-    /** Records that another member has requested the held token, and enables or disables the delay. */
+    /**
+     * Handles another member's request for the held token: enables the delay if the request came soon after the last
+     * message, and disables it otherwise.
+     */
     void requested(long nowNanos) {
         delayNanos = nowNanos - trafficNanos <= DELAY_NANOS ? DELAY_NANOS : 0;
     }

@@ -6,7 +6,7 @@ import carousel.totem.internal.wire.OrfToken;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** The most recently sent token or commit token, kept for retransmission (K-5, T-14). */
+/** The most recently sent token or commit token, kept for retransmission (protocol rules K-5, T-14). */
 public final class LastToken {
     private final TotemNetwork network;
     private ByteBuffer bytes = allocate(OrfToken.MAX_LENGTH);

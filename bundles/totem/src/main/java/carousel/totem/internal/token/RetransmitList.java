@@ -10,7 +10,10 @@ import carousel.totem.internal.wire.OrfToken;
 import carousel.totem.internal.wire.RingIdField;
 import java.nio.ByteBuffer;
 
-/** Processes the token's retransmit list: serves other members' requests (T-8) and adds this node's (T-9). */
+/**
+ * Processes the token's retransmit list: resends the messages that other members request, and adds requests for those
+ * that this node lacks (protocol rules T-8, T-9).
+ */
 final class RetransmitList {
     private final RingContext context;
 

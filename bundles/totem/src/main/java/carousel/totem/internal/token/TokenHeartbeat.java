@@ -32,12 +32,14 @@ public final class TokenHeartbeat {
                 + settings.maxNetworkDelayMillis();
     }
 
-    /** Returns whether the heartbeat is enabled and its timeout is shorter than the token timeout (B-1). */
+    /**
+     * Returns whether the heartbeat is enabled and its timeout is shorter than the token timeout (protocol rule B-1).
+     */
     public static boolean isUsed(TotemSettings settings) {
         return settings.heartbeatFailuresAllowed() > 0 && timeoutMillis(settings) < settings.tokenMillis();
     }
 
-    /** Restarts the timer because a token has arrived (B-2). */
+    /** Restarts the heartbeat timer because a token has arrived (protocol rule B-2). */
     void tokenReceived() {
         if (isUsed(context.settings)) {
             context.start(timer, timeoutMillis(context.settings));

@@ -10,9 +10,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Detects an idle ring, in which the representative holds the token for a while instead of forwarding it (T-2, T-3 and
- * H rules of totem-protocol 11). Each member infers this from the token alone, and must then request the token when it
- * needs it.
+ * Detects an idle ring, in which the representative holds the token for a while instead of forwarding it. The other
+ * members infer the hold from the token's unchanged sequence number, and must request the token when they need to send
+ * (protocol rules T-2, T-3; totem-protocol 11).
  */
 public final class TokenHold {
     private final RingContext context;
@@ -29,7 +29,7 @@ public final class TokenHold {
 
     private boolean isHeld;
 
-    /** Whether the last token showed no new message. Unlike {@code seqUnchanged}, a token request does not reset it. */
+    /** Whether the last token visit showed no new message. A request for the token does not reset this flag. */
     private boolean wasIdleVisit;
 
     /** Creates an instance. {@code release} forwards the held token when this node itself needs to send. */
@@ -49,7 +49,7 @@ public final class TokenHold {
         wasIdleVisit = false;
     }
 
-    /** Determines from the token's message sequence number whether the ring is idle (T-2, T-3). */
+    /** Determines from the token's message sequence number whether the ring is idle (protocol rules T-2, T-3). */
     void tokenReceived(int seq) {
         if (seq == lastSeq) {
             timers.startMergeUnlessRunning();
@@ -63,7 +63,7 @@ public final class TokenHold {
         wasIdleVisit = seq == lastSeq;
         lastSeq = seq;
         int limit = context.settings.seqnoUnchangedConst();
-        boolean isAlone = context.newMembers.size() == 1; // a single member gets the token without delay
+        boolean isAlone = context.newMembers.size() == 1; // If alone, no other member waits for a held token.
         isHeld = context.isRepresentative()
                 ? seqUnchanged > limit && (isAlone || delay.isOver(context.loop.nanoTime()))
                 : seqUnchanged >= limit;
@@ -84,15 +84,15 @@ public final class TokenHold {
         isHeld = false;
     }
 
-    /** Requests the token from the representative if it is being held (H-2). */
+    /** Requests the token from the representative if it is being held (protocol rule H-2). */
     public void requestToken() {
         if (!isHeld || states.is(RingState.GATHER) || states.is(RingState.COMMIT)) {
             return;
         }
         isHeld = false;
-        if (context.isRepresentative()) { // H-4: the representative sends no hold cancel to itself
-            delay.reset(); // Holding the token does not delay this node's own messages.
-            ownRequest.start(0); // deferred, to batch the messages of this event loop iteration
+        if (context.isRepresentative()) { // This node holds the token itself (protocol rule H-4).
+            delay.reset(); // Allow the next hold at once: this node can end a hold without waiting.
+            ownRequest.start(0); // Release the token after this loop iteration, to batch its messages.
             return;
         }
         sendHoldCancel();

@@ -20,7 +20,10 @@ public final class TokenPacing {
     /** The token is not delayed if it took longer than this to return. */
     static final long FAST_ROTATION_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
 
-    /** The token is delayed only if this many messages were queued since its last visit (about 20,000 per second). */
+    /**
+     * The token is delayed only if at least this many messages were queued since its last visit. That corresponds to
+     * about 20,000 messages per second.
+     */
     public static final int MIN_MESSAGES = 4;
 
     /** The token is not delayed if this node sent more bytes than this (about half a frame) during the token visit. */

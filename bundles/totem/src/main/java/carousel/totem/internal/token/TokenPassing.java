@@ -18,7 +18,7 @@ import carousel.totem.internal.wire.RingIdField;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Processes each token visit and forwards the token (T and F rules of totem-protocol 11). */
+/** Processes each token visit and forwards the token, as specified in totem-protocol 11. */
 public final class TokenPassing {
     /**
      * Memory is released after it has been unused for this long. Releasing it whenever the ring is idle would make
@@ -27,9 +27,9 @@ public final class TokenPassing {
     private static final long TRIM_NANOS = 1_000_000_000;
 
     /**
-     * This member stops sending when unacknowledged messages use this much memory. Sending less than flow control
-     * allows is always valid (F-1). The limit covers several rotations, so it is only reached when one member receives
-     * nothing while the others keep sending.
+     * This member stops sending when unacknowledged messages use this much memory. The limit covers several token
+     * rotations, so it is only reached when one member receives nothing while the others keep sending. A member may
+     * always send less than flow control allows (protocol rule F-1).
      */
     public static final long MAX_WINDOW_BYTES = 24L << 20;
 
@@ -95,7 +95,9 @@ public final class TokenPassing {
         return hold;
     }
 
-    /** Stops all token timers on entering GATHER, where no token circulates (G-1). */
+    /**
+     * Stops all token timers when the node enters the GATHER state, in which no token circulates (protocol rule G-1).
+     */
     public void expectNoToken() {
         timers.cancelAll();
         delayTimer.cancel();
@@ -105,13 +107,13 @@ public final class TokenPassing {
         isResumable = false;
     }
 
-    /** Resets flow control and starts the timers for the commit token (K-2.6). */
+    /** Resets flow control and starts the timers for the commit token (protocol rule K-2.6). */
     public void committed() {
         flowControl.reset();
         timers.commitTokenSent();
     }
 
-    /** Resets the sequence numbers and starts the timers for a new ring. */
+    /** Resets the sequence numbers and starts the timers for a new ring (protocol rules ). */
     public void recovering() {
         tokenSeq = context.start.tokenSeq() - 1;
         aruCount = 0;
@@ -124,11 +126,11 @@ public final class TokenPassing {
     public void received(ByteBuffer received, int at) {
         if (states.is(RingState.GATHER)
                 || states.is(RingState.COMMIT)
-                // T-1, T-5: no token is expected, or it belongs to another ring.
+                // Ignore the token if none is expected or it belongs to another ring (protocol rules T-1, T-5).
                 || !RingIdField.matches(received, at + OrfToken.RING_OFFSET, context.ringId)) {
             return;
         }
-        if (!SequenceNumber.precedes(tokenSeq, OrfToken.tokenSeq(received, at))) { // T-5: ignore a duplicate
+        if (!SequenceNumber.precedes(tokenSeq, OrfToken.tokenSeq(received, at))) { // duplicate (protocol rule T-5)
             if (!hold.isHeldHere()) {
                 heartbeat.tokenReceived();
             }
@@ -141,9 +143,9 @@ public final class TokenPassing {
         if (states.is(RingState.OPERATIONAL)) {
             release(OrfToken.aru(token, 0));
         }
-        sendQueues.inUse().flush(); // T-6: queue the partly filled packet
+        sendQueues.inUse().flush(); // queue the partly filled packet for sending (protocol rule T-6)
         int previousAru = lastAru;
-        lastAru = OrfToken.aru(token, 0); // T-7: remember the aru as received
+        lastAru = OrfToken.aru(token, 0); // save "all received up to" before updating it (protocol rule T-7)
         boolean recovering = states.is(RingState.RECOVERY);
         MessageWindow window = recovering ? context.recoveryWindow : context.ringWindow;
         int waiting = recovering ? recovery.queue().size() : sendQueues.inUse().size();
@@ -152,21 +154,22 @@ public final class TokenPassing {
         pace.received(nowNanos);
         timers.retransmission().tokenReceived(nowNanos);
         int allowed = flowControl.allowed(token, waiting);
-        int retransmitted = retransmitList.serve(token, window, allowed); // T-8: retransmit
-        retransmitList.request(token, window); // T-9: request missing messages
-        int sent = send(token, window, allowed - retransmitted); // T-10: send new messages
+        int retransmitted = retransmitList.serve(token, window, allowed); // retransmit (protocol rule T-8)
+        retransmitList.request(token, window); // request the messages that this node lacks (protocol rule T-9)
+        int sent = send(token, window, allowed - retransmitted);
         flowControl.account(token, waiting, sent + retransmitted);
-        updateAru(token, window); // T-11: lower or advance the token's aru
+        updateAru(token, window);
         boolean isAruUnchanged = OrfToken.aru(token, 0) == previousAru && OrfToken.aruAddr(token, 0) != 0;
         aruCount = isAruUnchanged ? aruCount + 1 : 0;
         states.failover().visited(aruCount > 2 * context.settings.missCountConst(), nowNanos);
-        if (hasFailedToReceive(token)) { // T-12: this node must leave the ring
+        if (hasFailedToReceive(token)) { // this node must leave the ring (protocol rule T-12)
             RingContext.LOG.error("FAILED TO RECEIVE");
             states.gathering().reportFailedToReceive();
             return;
         }
         boolean isRepairing = retransmitted > 0 || OrfToken.rtrEntries(token, 0) > 0;
-        // Sending ends the token hold. If so configured, retransmissions also end it (protocol rule T-13).
+        // The token is held back only on an idle ring, so stop holding it after sending a message. If so configured,
+        // also stop when messages need retransmission (protocol rule T-13).
         if (sent > 0 || (isRepairing && context.settings.cancelTokenHoldOnRetransmit())) {
             hold.end();
         }
@@ -175,8 +178,8 @@ public final class TokenPassing {
     }
 
     /**
-     * Forwards the token and then delivers messages, so that the next member does not wait for the listener (T-14 to
-     * T-16).
+     * Forwards the token and only then delivers messages, so that the next member does not have to wait while this node
+     * processes them (protocol rules T-14 to T-16).
      */
     private void pass(ByteBuffer token, boolean recovering, long nowNanos) {
         tokenSeq = OrfToken.tokenSeq(token, 0);
@@ -203,7 +206,7 @@ public final class TokenPassing {
             }
         }
         if (states.is(RingState.OPERATIONAL)) {
-            delivery.deliverContiguous(context.ringWindow); // T-15: includes this node's own messages
+            delivery.deliverContiguous(context.ringWindow); // including this node's own (protocol rule T-15)
         }
         if (!context.running || states.is(RingState.GATHER)) {
             return;
@@ -235,13 +238,16 @@ public final class TokenPassing {
         pace.passed(nowNanos);
     }
 
-    /** Releases the messages that all members have had for a full rotation. No member will request them again (T-4). */
+    /**
+     * Frees the messages that all members have had for a full token rotation, because no member will request them again
+     * (protocol rule T-4).
+     */
     private void release(int aru) {
         int receivedByAll = SequenceNumber.min(SequenceNumber.min(aru, lastAru), context.highDelivered);
         context.ringWindow.releaseThrough(receivedByAll);
     }
 
-    /** Sends up to {@code allowed} queued messages and returns the number sent (T-10). */
+    /** Sends up to {@code allowed} queued messages and returns the number sent (protocol rule T-10). */
     private int send(ByteBuffer token, MessageWindow window, int allowed) {
         sentBytes = 0;
         int seq = OrfToken.seq(token, 0);
@@ -282,7 +288,10 @@ public final class TokenPassing {
                 : sendQueues.inUse().poll();
     }
 
-    /** Updates the token's aru, the sequence number up to which all members are known to have all messages (T-11). */
+    /**
+     * Updates the token's aru, the sequence number up to which all members are known to have all messages (protocol
+     * rule T-11).
+     */
     private void updateAru(ByteBuffer token, MessageWindow window) {
         int aruAddr = OrfToken.aruAddr(token, 0);
         if (SequenceNumber.precedes(window.aru(), OrfToken.aru(token, 0))
@@ -314,8 +323,9 @@ public final class TokenPassing {
     }
 
     /**
-     * Requests the token again, in case the representative still holds it: the first request may have been lost, or a
-     * Corosync daemon may have taken duplicate tokens as a sign of an idle ring (protocol rule T-18).
+     * Asks the ring's representative again to forward the token, in case it is holding the token back. The first
+     * request may have been lost. A Corosync representative may also have mistaken retransmitted tokens for an idle
+     * ring (protocol rule T-18).
      */
     private void tokenRetransmitted() {
         if (states.is(RingState.OPERATIONAL)
@@ -325,8 +335,8 @@ public final class TokenPassing {
     }
 
     /**
-     * Sends the messages that were queued while this node held the token, then forwards the token. This saves them a
-     * full rotation. The other members just see one long token visit (protocol rule H-4).
+     * Sends the messages that were queued while this node held the token, then forwards the token. The messages thus
+     * need not wait for the token to return. The other members just see one long token visit (protocol rule H-4).
      */
     private void resumeVisit() {
         ByteBuffer token = context.lastToken.bytes();

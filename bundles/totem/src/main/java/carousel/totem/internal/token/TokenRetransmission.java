@@ -7,10 +7,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Retransmits the last token until the next one arrives. Corosync does this at a fixed interval of about a quarter of
- * the token timeout. With adaptive failure detection, the first retransmission follows the measured rotation time (T-17).
+ * the token timeout. With adaptive failure detection, the delay before the first retransmission is derived from the
+ * measured rotation time of the token (protocol rule T-17).
  *
- * <p>The estimate is the shortest recent rotation, because a mean would include the delays caused by loss and so grow
- * just when retransmissions are needed. A needless retransmission costs only one small datagram.
+ * <p>The rotation time is taken to be the shortest recent one, because a mean would include the delays caused by loss
+ * and so grow just when retransmissions are needed. A needless retransmission costs only one small datagram.
  */
 final class TokenRetransmission {
     /** Added to the retransmit timeout to allow for ordinary scheduling delays. */
@@ -28,7 +29,7 @@ final class TokenRetransmission {
     private long shortestSampleNanos = Long.MAX_VALUE;
     private int samples;
 
-    /** Whether the representative is believed to hold the token, so that it is not expected back soon. */
+    /** Whether the ring seems idle. The representative then holds the token back, so the token will not return soon. */
     private boolean isIdle;
 
     /** Whether the token was forwarded on a busy ring, so that the time until it returns is a valid rotation sample. */
@@ -53,8 +54,9 @@ final class TokenRetransmission {
     }
 
     /**
-     * Starts the timer after a commit token was forwarded. Keeps Corosync's interval if the receiver is a Corosync
-     * representative, which would mistake a duplicate for the end of the second rotation (protocol rule K-8).
+     * Starts the retransmit timer after a commit token was forwarded. If the next member is the ring's representative
+     * and runs Corosync, the timer uses Corosync's long, fixed interval: that member would mistake a duplicate for the
+     * commit token returning from its second rotation (protocol rule K-8).
      */
     void commitTokenSent(long nowNanos) {
         start(nowNanos, failover.isEnabled() && !isNextLegacyRepresentative(), false);
@@ -94,7 +96,10 @@ final class TokenRetransmission {
         }
     }
 
-    /** Shortens the retransmit timer, because a member has requested the held token and it should arrive soon. */
+    /**
+     * Shortens the retransmit timer when a member has asked the representative to stop holding the token back, because
+     * the token should then arrive soon.
+     */
     void tokenRequested() {
         if (isAdaptive && isIdle && timer.isRunning()) {
             start(context.loop.nanoTime(), true, false);

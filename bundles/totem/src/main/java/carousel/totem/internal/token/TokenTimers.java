@@ -37,7 +37,10 @@ public final class TokenTimers {
         merge = context.newTimer(this::detectMerge);
     }
 
-    /** Restarts the loss, retransmit and warning timers after a token was sent or is held (T-15). */
+    /**
+     * Restarts the loss, retransmit and warning timers after this node has sent the token or begun to hold it (protocol
+     * rule T-15).
+     */
     public void tokenSent(boolean isHeld) {
         startLossTimers();
         retransmission.tokenSent(tokenSeenNanos, isHeld);
@@ -60,7 +63,7 @@ public final class TokenTimers {
         return retransmission;
     }
 
-    /** Starts the loss timer while this node waits for another node's commit token (G-5). */
+    /** Starts the token loss timer while this node waits for another node's commit token (protocol rule G-5). */
     public void awaitToken() {
         context.start(token, context.settings.tokenMillis());
     }
@@ -73,7 +76,10 @@ public final class TokenTimers {
         merge.cancel();
     }
 
-    /** Starts the hold timer. When it expires, the token of the idle ring makes one rotation (H-1). */
+    /**
+     * Starts the timer for holding the token of an idle ring. When it expires, the token makes one rotation (protocol
+     * rule H-1).
+     */
     void startHold() {
         hold.start(states.failover().holdNanos(retransmission.rotationNanos()));
     }
@@ -115,7 +121,7 @@ public final class TokenTimers {
         }
     }
 
-    /** Announces this idle ring to other rings. Only the representative does this (M-1). */
+    /** Announces this idle ring to other rings. Only the ring's representative does this (protocol rule M-1). */
     private void detectMerge() {
         if (states.is(RingState.OPERATIONAL) && context.isRepresentative()) {
             MergeDetect.put(mergeDetect, 0, context.nodeId, context.ringId);

@@ -21,11 +21,11 @@ public final class CommitToken {
     public static final int ADDR_LENGTH = 4;
     /** Offset of the old ring id in an entry. */
     public static final int ENTRY_RING_OFFSET = 0;
-    /** Offset, in a member's entry, of the sequence number up to which it has all old messages. */
+    /** Offset in a member's entry: the sequence number up to which the member has all messages of its old ring. */
     public static final int ENTRY_ARU_OFFSET = 12;
-    /** Offset of the last delivered sequence number in an entry. */
+    /** Offset in a member's entry: the sequence number of the last message that the member delivered. */
     public static final int ENTRY_HIGH_DELIVERED_OFFSET = 16;
-    /** Offset, in a member's entry, of the flag that it has all old messages. */
+    /** Offset in a member's entry: a flag that is set if the member has received all messages of its old ring. */
     public static final int ENTRY_RECEIVED_FLG_OFFSET = 20;
 
     public static final int ENTRY_LENGTH = 24;

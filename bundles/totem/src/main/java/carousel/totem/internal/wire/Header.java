@@ -61,12 +61,15 @@ public final class Header {
         return MessageType.of(buffer.get(at + TYPE_OFFSET));
     }
 
-    /** Returns {@link #ENCAPSULATED} or {@link #PLAIN} for an mcast, and 0 for other types. */
+    /** Returns {@link #ENCAPSULATED} or {@link #PLAIN} for a multicast message, and 0 for other message types. */
     public static byte encapsulated(ByteBuffer buffer, int at) {
         return buffer.get(at + ENCAPSULATED_OFFSET);
     }
 
-    /** Returns the sending node: 0 in a leave message, or the outside node on whose behalf a message is sent. */
+    /**
+     * Returns the id of the sending node. It is 0 in a leave message. If a message is sent on behalf of a node outside
+     * the ring, it is that node's id.
+     */
     public static int nodeId(ByteBuffer buffer, int at) {
         return buffer.getInt(at + NODE_ID_OFFSET);
     }

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 
 /** The datagram with which an idle ring announces itself to other rings (totem-wire 6). */
 public final class MergeDetect {
-    /** Offset of the sender. */
+    /** Offset of the sender's node id. */
     public static final int SYSTEM_FROM_OFFSET = 13;
-    /** Offset of the sender's ring. */
+    /** Offset of the sender's ring id. */
     public static final int RING_OFFSET = 17;
 
     public static final int LENGTH = 29;

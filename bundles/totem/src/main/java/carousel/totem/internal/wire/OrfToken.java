@@ -56,7 +56,7 @@ public final class OrfToken {
         return RTR_LIST_OFFSET + rtrEntries * RTR_ITEM_LENGTH;
     }
 
-    /** Writes the first token of a new ring. */
+    /** Writes the first token of a new ring (protocol rule R-6). */
     public static void putFirst(ByteBuffer buffer, int at, int nodeId, int seq, int tokenSeq, RingId ringId) {
         Header.put(buffer, at, MessageType.ORF_TOKEN, (byte) 0, nodeId, 0);
         seq(buffer, at, seq);

@@ -18,7 +18,7 @@ public enum ValidationResult {
     TOO_MANY_ENTRIES("has too many list entries"),
     /** Contains a value or list that no correct member would send. */
     INCONSISTENT("has inconsistent fields"),
-    /** Addressed to another node (N-2). */
+    /** The datagram is addressed to another node (protocol rule N-2). */
     NOT_FOR_US("is for another node"),
     /** Received from a different node than the sender that it names (totem-checklist 64). */
     WRONG_SENDER("names a sender other than its source"),

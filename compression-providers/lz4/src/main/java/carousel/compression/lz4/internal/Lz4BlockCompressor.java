@@ -42,7 +42,8 @@ final class Lz4BlockCompressor implements Compressor {
             target.position(position + compress(in, target, position, target.remaining()));
             return true;
         }
-        // The target may be too small. Use a scratch buffer, so that incompressible messages cause no exceptions.
+        // The library throws if the output does not fit into the target. Compress into a large enough scratch buffer,
+        // so that incompressible messages cause no exceptions.
         ByteBuffer out = result.ofAtLeast(boundBytes);
         int resultBytes = compress(in, out, 0, boundBytes);
         if (resultBytes > target.remaining()) {

@@ -17,8 +17,8 @@ import org.tukaani.xz.XZOutputStream;
  */
 final class LzmaCompressor implements Compressor {
     /**
-     * A dictionary larger than the largest message is useless. Preset 9 would use a 64 MiB dictionary and 674 MiB of
-     * memory per message, and the stream would differ only in one header byte.
+     * The dictionary size for all presets, which covers the largest message. A larger one would not compress better,
+     * and the 64 MiB dictionary of preset 9 would need 674 MiB of memory per message.
      */
     private static final int DICTIONARY_BYTES = 65_536;
 

@@ -19,7 +19,10 @@ final class Lzo1xWriter {
     private byte[] out = EMPTY;
     private int position;
 
-    /** Returns an upper bound of the stream size. Literals add one byte per 255, and a match never adds any. */
+    /**
+     * Returns an upper bound of the compressed size. In the worst case, data that does not compress grows by a small
+     * fraction.
+     */
     static int boundBytes(int lengthBytes) {
         return lengthBytes + lengthBytes / 16 + 67;
     }

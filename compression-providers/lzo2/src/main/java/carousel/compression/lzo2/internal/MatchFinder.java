@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /** Finds matches with a hash table of four-byte sequences, and with hash chains if several attempts are allowed. */
 final class MatchFinder {
-    /** The number of bytes that must remain at a position to search there. */
+    /** A match is searched for only at positions that are at least this many bytes before the end of the input. */
     static final int LOOK_AHEAD_BYTES = 4;
 
     private static final int MIN_MATCH_BYTES = 4;

@@ -16,9 +16,9 @@ import org.bouncycastle.util.Memoable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HMAC built on Bouncy Castle's digests. The Java digests restore a saved state that already includes the key pad,
- * which saves hashing two blocks per packet. The native digests would allocate to do that, and are fast enough to hash
- * the pads again.
+ * An HMAC built on Bouncy Castle's digests. With a pure Java digest, the state after hashing each key pad is saved and
+ * restored, which avoids hashing two blocks per packet. A native digest hashes the pads again for each packet, because
+ * it is fast and restoring its state would allocate memory.
  */
 final class BouncyCastleHmac implements PacketHmac {
     private final Digest digest;

@@ -36,7 +36,10 @@ import java.util.TreeMap;
  * </pre>
  */
 final class MapMessages {
-    /** Corosync's own services have ids below 8, and Corosync ignores messages for unknown ids below 64. */
+    /**
+     * This service's id. Corosync's own services use ids below 8, and Corosync ignores messages for unknown ids below
+     * 64.
+     */
     static final int SERVICE_ID = 32;
 
     static final int CHANGE = 0;

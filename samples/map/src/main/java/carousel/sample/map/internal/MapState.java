@@ -76,7 +76,8 @@ final class MapState {
     }
 
     /**
-     * Discards old tombstones after the last merge. Doing so earlier would make the result depend on the merge order.
+     * Discards the oldest records of removed keys (tombstones). Call it after the states of all partitions have been
+     * merged; any earlier, the result would depend on the merge order.
      */
     void merged() {
         pruneTombstones();

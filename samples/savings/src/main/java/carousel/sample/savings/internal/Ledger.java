@@ -109,7 +109,7 @@ final class Ledger {
                 .collect(Collectors.joining(","));
     }
 
-    /** Returns a copy of the shares by origin, for tests and diagnostics. */
+    /** Returns a copy of the totals for each run of a member, for tests and diagnostics. */
     Map<Long, Share> shares() {
         return Map.copyOf(shares);
     }

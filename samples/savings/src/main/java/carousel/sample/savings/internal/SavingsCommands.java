@@ -48,7 +48,7 @@ public final class SavingsCommands {
     private static final int MAX_PENNIES = 100;
     private static final int MAX_PER_SECOND = 1_000;
 
-    /** The limit on pending operations. All are resent after a merge, so they must fit into the session's queue. */
+    /** The limit on pending operations. After partitions merge, all are resent and must fit into the send queue. */
     private static final int MAX_PENDING = 200;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SavingsCommands.class);
@@ -165,7 +165,7 @@ public final class SavingsCommands {
 
     private void serve() {
         if (pending.get() >= MAX_PENDING) {
-            return; // Skip this customer to bound memory use.
+            return; // Too many operations are pending, so skip this simulated customer.
         }
         pending.incrementAndGet();
         int pennies = ThreadLocalRandom.current().nextInt(1, MAX_PENNIES);

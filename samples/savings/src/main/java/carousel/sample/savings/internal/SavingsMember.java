@@ -70,7 +70,7 @@ final class SavingsMember implements GroupListener {
     private synchronized CompletableFuture<Boolean> order(long pennies) {
         Pending order = new Pending(new Operation(origin, ++sequence, pennies), new CompletableFuture<>());
         pending.addLast(order);
-        if (synchronised) { // Otherwise it is sent once the ledgers are merged.
+        if (synchronised) { // Otherwise the operation is sent once the members' ledgers are merged.
             send(order);
         }
         return order.done();
@@ -117,7 +117,7 @@ final class SavingsMember implements GroupListener {
         states.clear();
         if (!isCausedByRingChange(change)) {
             sendLedger();
-        } // Otherwise ringChanged follows and sends the ledger.
+        } // After a ring change, ringChanged() is called next and sends the ledger.
     }
 
     private static boolean isCausedByRingChange(GroupChange change) {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
-/** The receive buffers of one connection. When the event loop holds all of them, the peer has to wait. */
+/** The receive buffers of one connection. While none is free, reading from the peer is paused. */
 final class ChunkPool {
     private static final int MAX_CHUNKS = 8;
 

@@ -108,7 +108,10 @@ final class IncomingConnection implements NetworkThread.Connection {
         }
     }
 
-    /** Responds to keepalive probes. Responses that the socket rejects are dropped; a healthy peer reads them all. */
+    /**
+     * Responds to keepalive probes. Responses that do not fit into the send buffer are dropped, which happens only if
+     * the peer has stopped reading.
+     */
     private void respond(int probes) throws IOException {
         if (probes > 0) {
             channel.write(responses.clear().limit(Math.min(probes, responses.capacity())));

@@ -20,7 +20,10 @@ final class NetworkThread {
     /** The interval at which connections check their timeouts. */
     static final long TICK_MILLIS = 50;
 
-    /** The connection limit, well above the size of a ring. Any client can connect, but idle ones are closed. */
+    /**
+     * The maximum number of connections. It is far above the size of a ring, because any host can connect and occupy a
+     * connection until that is closed as idle.
+     */
     private static final int MAX_CONNECTIONS = 512;
 
     /** Handles the socket events and timer ticks of one connection. */

@@ -78,7 +78,10 @@ final class PacketQueue {
         return written == bytes;
     }
 
-    /** Discards all queued bytes. Call this only when the connection closes, because a packet may be partly sent. */
+    /**
+     * Discards all queued bytes. Call this only when the connection closes: dropping the rest of a partly sent packet
+     * would corrupt the stream.
+     */
     void clear() {
         emptied = filled;
     }

@@ -165,7 +165,8 @@ final class CfgService implements ClusterService {
         calls.attach(newContext);
         cryptoPhases.attach(newContext);
         if (newContext.control().isCryptoChanging()) {
-            cryptoPhases.begin(); // the service restarted during an encryption key change
+            // this service was restarted while the encryption key was changing, so rejoin that change
+            cryptoPhases.begin();
         }
     }
 
@@ -199,7 +200,7 @@ final class CfgService implements ClusterService {
             case CfgMessages.SHUTDOWN -> shutDown(ring, senderNodeId, own);
             case CfgMessages.RELOAD -> reloaded(ring, senderNodeId);
             case CfgMessages.CRYPTO_RECONFIG -> cryptoPhases.received(CfgMessages.phase(message), senderNodeId);
-            default -> {} // ringreenable has no effect in Corosync 3
+            default -> {} // the remaining message type, ringreenable, has no effect in Corosync 3
         }
     }
 

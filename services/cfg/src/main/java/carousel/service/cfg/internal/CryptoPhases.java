@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates the phases of an encryption key change. A node sends "activate" when it has loaded the new key, and
- * "clean up" when it uses that key.
+ * "clean up" when it has started to encrypt with that key.
  *
- * <p>Corosync switches to the new key when its own "activate" is delivered, and discards the old key when its own
- * "clean up" is. A member that has not received the reload by then, because a packet was lost, can no longer decrypt
- * anything and drops out. This node therefore takes each step only after all members have announced the same phase. A
- * timeout covers members that never will, because the key in their file has not changed.
+ * <p>Corosync does not wait for the other members: it switches to the new key when its own "activate" is delivered, and
+ * discards the old key when its own "clean up" is delivered. A member that has missed the reload request because of
+ * packet loss can then no longer decrypt anything and drops out of the ring. Carousel therefore takes each step only
+ * after all members have announced the same phase, or after a timeout. The timeout is needed because a member whose key
+ * has not changed announces nothing.
  *
  * <p>Use it on the event loop only.
  */
@@ -122,7 +123,7 @@ final class CryptoPhases {
             case CfgMessages.CLEAN_UP -> {
                 cleaned.add(sender);
                 if ((stage == Stage.PREPARED || stage == Stage.EXPECTED) && !own) {
-                    activate(); // the sender may be a Corosync node, which is about to discard the old key
+                    activate(); // switch now: a Corosync sender is about to discard the old key
                 }
             }
             default -> {

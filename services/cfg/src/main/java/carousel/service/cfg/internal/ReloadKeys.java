@@ -47,7 +47,10 @@ final class ReloadKeys {
         }
     }
 
-    /** Writes the result before clearing the progress keys, so that a client waiting for the end finds the result. */
+    /**
+     * Publishes the end of a reload. The result is written before the "in progress" keys are cleared, so that a client
+     * that waits for those keys finds the result.
+     */
     synchronized void end(ReloadResult result) {
         running = false;
         last = result;

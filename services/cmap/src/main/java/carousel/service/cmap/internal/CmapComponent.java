@@ -113,7 +113,10 @@ public final class CmapComponent implements Cmap {
         }
     }
 
-    /** Returns false for the value "no", which the node itself writes as the key's initial value. */
+    /**
+     * Returns whether a client set the key. The value "no" does not count, because the node writes it as the initial
+     * value.
+     */
     private static boolean isSetByClient(CmapEvent event) {
         return !CmapValue.of("no").equals(event.newValue());
     }

@@ -23,7 +23,10 @@ final class CmapService implements ClusterService {
     private final NodeAccess node;
     private final NodeKeys keys;
     private @Nullable ServiceContext context;
-    /** Whether this node has been in a ring with others. {@code config_version} is checked only in the first one. */
+    /**
+     * Whether this node has been in a ring with other nodes. The node compares its {@code config_version} with theirs
+     * only the first time.
+     */
     private boolean hasJoinedOthers;
 
     private int members;

@@ -164,7 +164,8 @@ final class MapAccess implements Cmap {
                 throw missing(key);
             }
             if (isConfiguration(key)) {
-                // Also delete from the store: keys that the node publishes itself are not in the configuration.
+                // Also delete the key from the store, because the configuration change does not remove keys that the
+                // node itself has published.
                 return change(key, null).thenRun(() -> store.delete(key));
             }
             if (!store.delete(key)) {
@@ -175,7 +176,8 @@ final class MapAccess implements Cmap {
     }
 
     /**
-     * Returns the error for a statistics key. Only {@code stats.clear.*} can be changed, and only by set (ipc-wire 7).
+     * Returns the error for an attempt to modify a statistics key. The only allowed modification is to set {@code
+     * stats.clear.*} (ipc-wire 7).
      */
     private static CorosyncException writeOnly(String key, String operation) {
         return new CorosyncException(

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Maps the ring, link, scheduling and service counters to their keys (services reference 5.4, 5.5). */
+/** Maps the ring, link, scheduling and service counters to their cmap keys (services reference 5.4, 5.5). */
 final class NodeSources {
     private static final String SRP = "stats.srp.";
     private static final String PG = "stats.pg.";

@@ -27,7 +27,7 @@ final class Sources {
     /** The listeners for keys that sources report as added or deleted. */
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
 
-    /** Guarded by itself. */
+    /** The subscription to each source that reports its own key changes. Synchronize on this map to access it. */
     private final Map<StatisticsSource, CmapTrack> announcing = new HashMap<>();
 
     private record Subscriber(CmapMap map, String prefix, CmapListener listener) {}

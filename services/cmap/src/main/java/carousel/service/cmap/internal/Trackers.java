@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class Trackers {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
 
-    /** In notification order. Guarded by this. */
+    /** The trackers, in the order in which they are notified. Guarded by this. */
     private final List<Tracker> trackers = new ArrayList<>();
 
     private final class Tracker implements CmapTrack {

@@ -33,7 +33,7 @@ final class Backlog {
         queuedBytes.addAndGet(bytes);
     }
 
-    /** Returns the backlog of one group's listeners above which the group's local senders pause. */
+    /** Returns how many bytes may be queued for a group's listeners before this node's senders to that group pause. */
     long pauseBytes() {
         return heapBytes / 32;
     }
@@ -44,7 +44,8 @@ final class Backlog {
             return false;
         }
         wasHigh.set(true);
-        return queuedBytes.get() > pauseBytes(); // a listener may have drained its queue before the flag was set
+        // check again: a listener may have drained its queue before wasHigh was set
+        return queuedBytes.get() > pauseBytes();
     }
 
     /** Returns whether {@link #isHigh} has seen a high backlog since the last call. */

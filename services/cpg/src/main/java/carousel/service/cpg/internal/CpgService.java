@@ -61,10 +61,16 @@ final class CpgService implements ClusterService {
 
     private final AtomicBoolean pumpScheduled = new AtomicBoolean();
 
-    /** Set once, by any thread, when the bundle stops. New sessions are rejected; existing ones end on detach. */
+    /**
+     * The stop request, or null. Any thread may set it, once, when the bundle stops. From then on new sessions are
+     * rejected, and existing sessions end when the service is detached from the node.
+     */
     private volatile @Nullable Stop stop;
 
-    /** The number of delivered messages. It shows whether a session joined before a fragmented message began. */
+    /**
+     * Counts the delivered messages. Group joins and the first fragments of messages record this count, which shows
+     * whether a session joined its group before a fragmented message began.
+     */
     private long deliveries;
 
     private @Nullable LoopTimer lingerTimer;
@@ -72,10 +78,10 @@ final class CpgService implements ClusterService {
     private record Stop(String reason, Runnable onStopped) {}
 
     /**
-     * Creates a detached service.
+     * Creates a service that is not attached to a node yet.
      *
-     * @param results completes the futures of applications, so that their code never runs on the event loop. One task
-     *     must not have to wait for another
+     * @param results completes the futures of applications, so that their code never runs on the event loop. It must
+     *     run tasks concurrently, so that one task never waits for another
      * @param backlog limits the data queued for listeners
      */
     CpgService(Executor results, Backlog backlog) {
@@ -86,7 +92,10 @@ final class CpgService implements ClusterService {
 
     // ---- from any thread
 
-    /** Creates a session. By default it has the JVM's process id, or a synthetic id if that is already in the group. */
+    /**
+     * Creates a session that joins a group. Unless the request specifies a process id, the session uses the JVM's
+     * process id, or a synthetic id if the JVM's id is already in the group.
+     */
     Session join(JoinRequest request, GroupListener listener, Executor executor) {
         Session session;
         synchronized (sessions) {
@@ -156,7 +165,9 @@ final class CpgService implements ClusterService {
         }
     }
 
-    /** Schedules one run of the sender on the event loop, however often this method is called before it runs. */
+    /**
+     * Schedules the sending of queued messages on the event loop. Further calls have no effect until that task runs.
+     */
     void wake() {
         ServiceContext attached = context;
         if (attached != null
@@ -391,7 +402,10 @@ final class CpgService implements ClusterService {
         }
     }
 
-    /** Notifies a blocked sender once the cause has gone. Notifying earlier would make it retry in a busy loop. */
+    /**
+     * Notifies a session whose send was rejected that it may retry, once the reason for the rejection no longer
+     * applies. Notifying it earlier would make it retry in a busy loop.
+     */
     private void notifyIfUnblocked(Session session, boolean ringHasCapacity) {
         boolean isUnblocked = switch (session.blockReason) {
             case NONE -> false;
@@ -480,7 +494,7 @@ final class CpgService implements ClusterService {
             case CpgMessages.MCAST -> delivery.multicastReceived(senderNodeId, message);
             case CpgMessages.PARTIAL -> delivery.fragmentReceived(senderNodeId, message, deliveries);
             case CpgMessages.DOWNLIST -> sync.downListReceived(senderNodeId, message);
-            default -> {} // the old form of the down list has no effect
+            default -> {} // the obsolete message type DOWNLIST_OLD is ignored
         }
         relay.delivered(function, senderNodeId, message);
     }

@@ -41,7 +41,10 @@ final class Delivery {
         this.sessions = sessions;
     }
 
-    /** Delivers an unfragmented message. Listeners on the event loop borrow the buffer; all others share one copy. */
+    /**
+     * Delivers an unfragmented message. Listeners on the event loop read the receive buffer directly; all other
+     * listeners share one copy.
+     */
     void multicastReceived(int node, ByteBuffer message) {
         Group group = groups.find(message);
         if (group == null || !group.hasMemberOn(node)) {
@@ -131,7 +134,7 @@ final class Delivery {
         Group group = groups.find(message);
         GroupMember from = new GroupMember(node, CpgMessages.processId(CpgMessages.PARTIAL, message));
         if (group == null || !group.members().contains(from) || group.sessions().isEmpty()) {
-            return; // only members can send long messages (services reference 2.2)
+            return; // only group members may send fragmented messages (services reference 2.2)
         }
         if (group.isInternal() && group.sessions().stream().noneMatch(session -> group.reaches(from, session))) {
             group.dropAssembly(from);
@@ -142,7 +145,7 @@ final class Delivery {
                 ? group.startAssembly(from, CpgMessages.totalLength(message), now)
                 : group.assembly(from);
         if (assembly == null) {
-            return; // the first fragment preceded the local join, or the sender aborted the message
+            return; // this node joined after the first fragment, or the sender aborted the message
         }
         ByteBuffer fragment = message.slice(
                 message.position() + CpgMessages.PARTIAL_HEADER, message.remaining() - CpgMessages.PARTIAL_HEADER);
@@ -164,7 +167,8 @@ final class Delivery {
     }
 
     /**
-     * While incomplete fragmented messages exceed their limit, evicts the sessions of the group that holds the most.
+     * Limits the memory of partly reassembled messages. While they exceed the limit, ends the local sessions of the
+     * group whose partial messages are largest.
      */
     private void limitAssemblies() {
         while (groups.assembledBytes() > backlog.limitBytes()) {

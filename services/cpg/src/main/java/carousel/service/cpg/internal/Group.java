@@ -28,7 +28,9 @@ final class Group {
     private List<Integer> satellites = List.of();
     private long satellitesVersion = -1;
 
-    /** Set only for an internal group, which the nodes' own services use. */
+    /**
+     * Tracks which members are services of a node. Null unless this is an internal group, one that those services use.
+     */
     private final @Nullable ParticipantView view;
 
     Group(GroupName name, Participants participants) {
@@ -78,9 +80,10 @@ final class Group {
     }
 
     /**
-     * Returns those of the given nodes that have a member. The result is cached until the nodes or the members change.
+     * Returns those of the given nodes on which this group has a member. The result is cached until the nodes or the
+     * members change.
      *
-     * @param nodeChanges the number of changes of {@code nodes} so far
+     * @param nodeChanges how often {@code nodes} has changed so far
      */
     List<Integer> nodesAmong(Collection<Integer> nodes, long nodeChanges) {
         if (satellitesVersion != changes + nodeChanges) { // both counters only grow, so any change shows in the sum
@@ -90,7 +93,10 @@ final class Group {
         return satellites;
     }
 
-    /** Returns the listener backlog that throttles a sender. The node's own services ignore applications' backlog. */
+    /**
+     * Returns the bytes that wait for this group's local listeners, by which the sender is throttled. If the sender is
+     * one of the node's own services, only the listeners of services count, so applications cannot slow it down.
+     */
     long backlogBytes(Session sender) {
         long sum = 0;
         for (Session session : sessions) {
@@ -122,7 +128,10 @@ final class Group {
         }
     }
 
-    /** Notifies the node's services if a new ring changed which group members count as services (participants). */
+    /**
+     * Notifies this node's services if a new ring has changed which members of the group count as services rather than
+     * as applications.
+     */
     void reclassifyParticipants() {
         if (view == null) {
             return;
@@ -148,7 +157,10 @@ final class Group {
         return assemblies.get(sender);
     }
 
-    /** Starts reassembling a message, dropping the sender's incomplete one. Length 0 means abort and returns null. */
+    /**
+     * Starts reassembling a fragmented message, and drops any incomplete message of the same sender. A total length of
+     * 0 means that the sender has aborted its message; the result is then null.
+     */
     @Nullable
     Assembly startAssembly(GroupMember sender, int totalLength, long startedAt) {
         if (totalLength == 0) {
@@ -165,8 +177,8 @@ final class Group {
     }
 
     /**
-     * Drops all incomplete messages. In an internal group, drops only those of {@code cause}'s kind: services or
-     * clients.
+     * Drops all partly reassembled messages. In a group that the nodes' own services use, drops only the messages of
+     * services if {@code cause} is a service, and otherwise only those of clients.
      */
     void dropAssemblies(GroupMember cause) {
         ParticipantView internal = view;

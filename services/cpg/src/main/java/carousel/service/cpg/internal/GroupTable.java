@@ -61,7 +61,7 @@ final class GroupTable {
         return sum;
     }
 
-    /** Returns the group with the most bytes of unfinished long messages. There must be a group. */
+    /** Returns the group with the most bytes of partly received messages. The table must not be empty. */
     Group withLargestReassembly() {
         return Collections.max(groups.values(), Comparator.comparingLong(Group::assembledBytes));
     }

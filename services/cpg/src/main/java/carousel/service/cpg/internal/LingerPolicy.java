@@ -5,13 +5,15 @@ final class LingerPolicy {
     /** The polling interval. It is shorter than a token rotation, which the messages must wait for anyway. */
     static final long LINGER_NANOS = 100_000;
 
-    /** Finding this many queued messages shows that the sender does not wait for each result. */
+    /**
+     * If this many messages are queued, the sender is not waiting for each result, so polling will not slow it down.
+     */
     static final int MANY_MESSAGES = 4;
 
     /**
-     * The number of closely spaced wake-ups after which the event loop tries polling. Otherwise it could preempt the
-     * sender at every message and never find many queued. A sender that waits for each result loses one polling
-     * interval per this many messages.
+     * After this many wake-ups in quick succession, the event loop tries polling the send queues. Without this rule it
+     * might never start to poll, because it can preempt the sending thread at every message and so never find a
+     * backlog. The attempt delays a sender that waits for each result by one polling interval.
      */
     static final int CLOSE_WAKE_UPS = 32;
 

@@ -16,10 +16,12 @@ import org.slf4j.LoggerFactory;
 final class Mailbox {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
-    /** The heap overhead of an entry (objects, buffer views, queue slot), so that many short messages count too. */
+    /**
+     * The heap overhead that is added to each entry's size, so that many short messages also count as a large backlog.
+     */
     static final int ENTRY_OVERHEAD_BYTES = 256;
 
-    /** A batch of listener calls, numbered from 0. */
+    /** A batch of listener calls. {@code call} is invoked with each index from 0 to {@code calls - 1}. */
     private record Batch(long sizeBytes, int calls, IntConsumer call) {}
 
     private final Executor executor;
@@ -62,7 +64,10 @@ final class Mailbox {
         return post(sizeBytes, 1, unused -> call.run());
     }
 
-    /** Queues several calls, numbered from 0. Returns the number of bytes queued before them. */
+    /**
+     * Queues a batch that invokes {@code call} with each index from 0 to {@code calls - 1}. Returns the number of bytes
+     * that were already queued.
+     */
     long post(long sizeBytes, int calls, IntConsumer call) {
         return post(new Batch(sizeBytes + ENTRY_OVERHEAD_BYTES, calls, call), false);
     }
@@ -101,8 +106,8 @@ final class Mailbox {
     }
 
     /**
-     * Begins a direct call that bypasses the queue. Calls posted meanwhile wait for {@link #leave}. Returns false if a
-     * direct call would break the order or the mailbox is closed.
+     * Begins a listener call on the current thread, bypassing the queue. Calls posted meanwhile wait for {@link
+     * #leave}. Returns false if the mailbox is closed or earlier calls have not finished.
      */
     synchronized boolean enter() {
         if (closed || running) {
@@ -124,7 +129,7 @@ final class Mailbox {
         }
     }
 
-    /** The caller must hold the lock. */
+    /** Adds to the count of queued bytes. The caller must hold the lock. */
     private void count(long bytes) {
         queuedBytes += bytes;
         backlog.add(bytes);

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the member lists that a parent sends to its satellites. A member takes 8 bytes, whereas the ring needs a
- * 168-byte message for each node. A list is sent as a join list of the nonexistent node 0 and never enters a ring.
+ * Encodes the member list of a group, which a parent sends to its satellites in a compact form of 8 bytes per member.
+ * The message has the type of a CPG join list and the nonexistent node 0 as its sender. It is never sent on the ring.
  *
  * <pre>
  * name @16, then entries of 8 from @152: u32 node @0, u32 pid @4

@@ -2,7 +2,10 @@ package carousel.service.cpg.internal;
 
 import carousel.api.cpg.GroupMember;
 
-/** Packs a group member into a {@code long} that sorts like the member. Every satellite stores thousands of members. */
+/**
+ * Packs a group member into a {@code long} with the same sort order. This saves memory, because every satellite stores
+ * thousands of members.
+ */
 final class MemberNumbers {
     private MemberNumbers() {}
 
@@ -10,7 +13,7 @@ final class MemberNumbers {
         return of(member.nodeId(), member.processId());
     }
 
-    /** Flips the highest bit so that signed comparison gives the order of the unsigned ids. */
+    /** Packs a member's ids. The highest bit is flipped, so that a signed comparison sorts by the unsigned ids. */
     static long of(int nodeId, int processId) {
         return (((long) nodeId << Integer.SIZE) | Integer.toUnsignedLong(processId)) ^ Long.MIN_VALUE;
     }

@@ -21,7 +21,10 @@ final class Members {
 
     private int size;
 
-    /** The last node id found to have a member, or 0. Consecutive messages usually come from the same node. */
+    /**
+     * The node for which {@link #hasMemberOn} last returned true, or 0. This cache saves a search, because consecutive
+     * messages usually come from the same node.
+     */
     private int presentNodeId;
 
     /** Returns a snapshot that does not reflect later changes. */
@@ -146,7 +149,7 @@ final class Members {
         pages = next;
     }
 
-    /** Distributes the numbers evenly over as few pages as possible. */
+    /** Distributes the members, encoded as numbers, evenly over as few pages as possible. */
     private static long[][] paginate(long[] numbers) {
         long[][] made = new long[(numbers.length + MAX_PAGE_SIZE - 1) / MAX_PAGE_SIZE][];
         int from = 0;

@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Synchronises the groups after a ring change. Every node sends the nodes that it lost (down list) and its processes
- * (join lists). On activation, the groups are updated to match (services reference 2.4). Use it on the event loop only.
+ * Synchronises the process groups after a ring change. Every node sends the nodes that it lost (down list) and its
+ * group members (join lists). When all lists have arrived, {@link #activate} updates the groups to match (services
+ * reference 2.4). Use it on the event loop only.
  */
 final class MembershipSync {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -27,15 +28,15 @@ final class MembershipSync {
     private final GroupTable groups;
     private final Relay relay;
 
-    /** Members of the ring at the last activation. */
+    /** The members of the last ring whose synchronisation completed. */
     private List<Integer> activated = List.of();
 
-    /** The ring at the last activation. */
+    /** The last ring whose synchronisation completed. */
     private RingId activatedRing = RingId.NONE;
 
     private List<Integer> members = List.of();
     private RingId ring = RingId.NONE;
-    /** The nodes of {@link #activated} that have left in any ring change since then. */
+    /** The nodes of {@link #activated} that have left the ring since the last completed synchronisation. */
     private final TreeSet<Integer> left = new TreeSet<>();
 
     private final Map<GroupName, ListedMembers> joinLists = new TreeMap<>();
@@ -76,11 +77,15 @@ final class MembershipSync {
         abort();
         members = newMembers;
         ring = newRing;
-        // Nodes lost during an aborted synchronisation stay in the set. They count as lost even if they have rejoined.
+        // Do not clear the set: a node that left during an aborted synchronisation counts as lost even if it has
+        // rejoined.
         activated.stream().filter(node -> !transitional.contains(node)).forEach(left::add);
     }
 
-    /** Sends the down list and the join lists. Returns false if the ring is full and the call must be repeated. */
+    /**
+     * Sends the list of lost nodes (down list) and the lists of group members (join lists). Returns false if the ring's
+     * send queue is full and the call must be repeated.
+     */
     boolean process(ServiceContext context) {
         if (!downListSent) {
             downListSent = context.multicast(
@@ -111,7 +116,10 @@ final class MembershipSync {
         CpgMessages.joinLists(processes).forEach(list -> unsent.add(new JoinList(node, list)));
     }
 
-    /** Reads only the down list's reserved-ids flag. Each node determines lost nodes itself (totem-protocol 13). */
+    /**
+     * Records whether the sender of a down list reserves process ids for its own services. The lost nodes in the list
+     * are ignored, because each node determines them itself (totem-protocol 13).
+     */
     void downListReceived(int node, ByteBuffer message) {
         if (CpgMessages.reservesProcessIds(message)) {
             reserving.add(node);
@@ -142,7 +150,8 @@ final class MembershipSync {
     /** Updates the groups after all nodes have sent their lists. */
     void activate() {
         ServiceContext context = service.context();
-        // A satellite classifies no nodes: it lacks their down lists, and its parent filters its messages.
+        // The down lists of the ring members show which group members are services. A satellite does not receive these
+        // lists, and does not need them because its parent filters the messages for it.
         List<Integer> classified = members.contains(service.nodeId()) ? members : List.of();
         groups.participants()
                 .ringActivated(classified, reserving, node -> context == null ? Set.of() : context.servicesOf(node));
@@ -167,8 +176,8 @@ final class MembershipSync {
     }
 
     /**
-     * Removes the members on nodes that left the ring. Members on satellites are checked against the join lists
-     * instead.
+     * Removes the group members whose node has left the ring. Members on satellites are not removed here, but when they
+     * are missing from the member lists that the nodes send during synchronisation.
      */
     private void dropLostNodes(Group group) {
         List<Changed> lost = new ArrayList<>();

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * event loop and not modified after it is posted.
  */
 final class MessageBatch {
-    /** The size at which a batch is posted: about one ring frame. */
+    /** A batch is passed to the listeners when it reaches this size, which is about one ring frame. */
     private static final int FULL_BYTES = 64 << 10;
 
     private GroupMember[] senders = new GroupMember[4];
@@ -38,7 +38,7 @@ final class MessageBatch {
         return sizeBytes >= FULL_BYTES;
     }
 
-    /** Posts the batch and returns the number of bytes already queued for the session. */
+    /** Queues the batch for the session's listener. Returns the number of bytes that were already in that queue. */
     long postTo(Session session) {
         return session.mailbox.post(
                 sizeBytes,

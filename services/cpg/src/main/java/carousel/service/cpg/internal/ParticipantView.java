@@ -34,7 +34,10 @@ final class ParticipantView {
         return changes;
     }
 
-    /** Returns whether this node's service receives a sender's messages. Logs the first sender that is ignored. */
+    /**
+     * Returns whether a sender's messages are delivered to this node's own service in the group. Logs a warning for the
+     * first sender whose messages are not.
+     */
     boolean reachesService(GroupMember sender) {
         if (includes(sender)) {
             return true;
@@ -51,7 +54,10 @@ final class ParticipantView {
         return false;
     }
 
-    /** Derives the participants' change from a change of the whole group. Must be called once for each change. */
+    /**
+     * Converts a membership change of the whole group into one that also shows which participants (Carousel's own
+     * services) joined or left. Call it exactly once for each change.
+     */
     InternalGroupChange apply(GroupChange all) {
         List<GroupMember> before = announced;
         List<GroupMember> now = all.members().stream().filter(this::includes).toList();
@@ -75,7 +81,10 @@ final class ParticipantView {
         return change;
     }
 
-    /** Returns the member's reported change, or one with the default reason if a new ring only reclassified it. */
+    /**
+     * Returns the member's entry in {@code reported}. It has none if it stayed in the group and only became, or ceased
+     * to be, a participant; it then gets the reason {@code otherwise}.
+     */
     private static Changed withReason(GroupMember member, List<Changed> reported, Reason otherwise) {
         return reported.stream()
                 .filter(changed -> changed.member().equals(member))

@@ -8,23 +8,30 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * Decides which members of an {@link InternalGroup} are the nodes' own services. On the loop only.
+ * Decides which members of an {@link InternalGroup} are the nodes' own services rather than clients. Use it on the
+ * event loop only.
  *
  * <p>A client chooses its process id, its group name and its payload, so none of these proves anything by itself. The
- * decision therefore starts from the two messages of a synchronisation that no client can influence, the service list
- * and the down list. All nodes receive both before the ring is activated, and so come to the same result.
+ * decision therefore relies on two synchronisation messages that no client can influence: each node's list of services,
+ * and its cpg down list (the nodes that it saw leave). All nodes receive both before the ring is activated, and so come
+ * to the same result.
  *
  * <ul>
- *   <li>A node that sets the flag in its down list reserves a range of process ids for its services.
- *   <li>A Carousel node without the flag is of an older release. Its services look like its clients, so all count.
- *   <li>A Corosync daemon has no such services, and a satellite is not in the ring. None of their members count.
+ * <li>A node can declare, by a flag in its down list, that it reserves a range of process ids for its services. Only
+ *     its members with such an id are services.
+ * <li>A Carousel node without that flag runs an older release. Its services cannot be told from its clients, so all its
+ *     members are treated as services.
+ * <li>Members on a Corosync daemon or on a satellite are never treated as services.
  * </ul>
  */
 final class Participants {
     /** Process ids from this one up are reserved for the nodes' own services. Real process ids are below 2^22. */
     static final int FIRST_SERVICE_PROCESS_ID = 1 << 30;
 
-    /** Identifies a Carousel node: Corosync omits cfg from its service list, as cfg does not synchronise (rule S-2). */
+    /**
+     * A node that lists the cfg service in a synchronisation runs Carousel, because Corosync never lists it (protocol
+     * rule S-2).
+     */
     private static final int CFG_SERVICE_ID = 1;
 
     private static final int HIGHEST_COROSYNC_SERVICE_ID = 7;
@@ -37,10 +44,10 @@ final class Participants {
     }
 
     /**
-     * Determines which nodes of a new ring run Carousel, and which of those reserve process ids.
+     * Determines which nodes of a new ring run Carousel, and which of those reserve process ids for their own services.
      *
-     * @param flagged the nodes whose down list declared reserved process ids
-     * @param servicesOf returns the service ids that a node listed
+     * @param flagged the nodes that declared during the cpg synchronisation that they reserve process ids
+     * @param servicesOf returns the ids of the services that a node listed in the synchronisation
      */
     void ringActivated(Collection<Integer> ring, Set<Integer> flagged, IntFunction<Set<Integer>> servicesOf) {
         reservingNodes.clear();

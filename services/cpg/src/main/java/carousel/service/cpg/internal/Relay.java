@@ -27,26 +27,32 @@ final class Relay implements GroupRelay {
     private static final ByteBuffer NO_OP_MESSAGE =
             RequestHeader.message(RequestHeader.MAX_SERVICE_ID, 0, RequestHeader.LENGTH);
 
-    /** A group without members. This node sends markers to it, to identify a position in the ring's message order. */
+    /**
+     * A group without members. This node sends marker messages to it, and knows from the delivery of a marker that the
+     * messages it sent before have been delivered.
+     */
     private static final GroupName MARKER_GROUP = GroupName.of("carousel marks");
 
     /** The maximum number of processes of one satellite in all groups. Every ring node keeps them in memory. */
     static final int MAX_PROCESSES = 100_000;
 
     private static final class Satellite {
-        /** The processes for which a join but no leave was sent. */
+        /** The satellite's processes for which a group join, but no leave, has been sent to the ring. */
         final Set<CpgMessages.GroupProcess> processes = new LinkedHashSet<>();
-        /** The joins that the ring must deliver before the satellite receives anything. */
+        /** The satellite's processes whose group joins the ring must deliver before the satellite receives anything. */
         final Set<CpgMessages.GroupProcess> pendingJoins = new HashSet<>();
-        /** The marker message sent before the pending joins. Joins delivered earlier came from a previous parent. */
+        /**
+         * The number of the marker message that this node sent just before the satellite's group joins. Any group join
+         * that is delivered before the marker was sent by a previous parent.
+         */
         long marker;
 
         boolean isMarkerDelivered;
-        /** The leaves that the satellite has requested and that have not been delivered yet. */
+        /** The processes whose group leaves the satellite has requested and the ring has not delivered yet. */
         final List<CpgMessages.GroupProcess> pendingLeaves = new ArrayList<>();
         /**
-         * The marker message that ends a rejoin after another node reported a process as gone, or 0. The satellite's
-         * new messages wait for it, to keep their order.
+         * The number of the marker message sent after re-adding a process that was wrongly removed from its group, or
+         * 0. The satellite's new messages are held back until the marker is delivered, to keep their order.
          */
         long rejoinMarker;
 
@@ -96,17 +102,17 @@ final class Relay implements GroupRelay {
         }
         satellite.pendingJoins.addAll(satellite.processes);
         satellites.put(nodeId, satellite);
-        // If the previous parent crashed within a fragmented message, members drop the satellite's next frame. Send a
-        // no-op message for them to drop.
+        // If the previous parent crashed while it was sending a fragmented message, the members drop the next frame
+        // from this satellite. Send a no-op message first, so that no real message is lost.
         sender.sendFirst(nodeId, NO_OP_MESSAGE);
-        satellite.marker = sendMarker(); // a new sender starts a new frame, isolating the no-op
+        satellite.marker = sendMarker(); // The marker's sender differs, so the no-op gets its own frame.
         satellite.processes.forEach(process -> sender.sendFirst(
                 nodeId, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN)));
         service.wake();
         admitIfJoined(nodeId, satellite);
     }
 
-    /** Admits a satellite once its joins are delivered and the groups are synchronised. */
+    /** Starts serving a satellite once the ring has delivered its group joins and the groups are synchronised. */
     private void admitIfJoined(int nodeId, Satellite satellite) {
         ServiceContext ring = service.context();
         if (!satellite.isAdmitted && satellite.pendingJoins.isEmpty() && ring != null && ring.isSynchronised()) {
@@ -145,7 +151,7 @@ final class Relay implements GroupRelay {
         sendMembers(current, recipient);
     }
 
-    /** Sends the members of all groups, which completes a ring change. */
+    /** Sends the member lists of all groups to the satellites, and then signals the end of the ring change. */
     private void sendMembers(RelayListener current, List<Integer> recipients) {
         groups.forEach(group -> MemberLists.of(group.name(), group.members().list())
                 .forEach(list -> current.delivered(recipients, MemberLists.SENDER, list)));
@@ -224,7 +230,7 @@ final class Relay implements GroupRelay {
         List.copyOf(satellites.keySet()).forEach(node -> dismiss(node, Reason.NODEDOWN));
     }
 
-    /** Returns the processes of each satellite for the join lists. */
+    /** Returns the group processes of each satellite, which this node announces when the groups are synchronised. */
     Map<Integer, List<CpgMessages.GroupProcess>> listed() {
         return satellites.isEmpty() ? Map.of() : processes(satellites.keySet());
     }
@@ -252,7 +258,7 @@ final class Relay implements GroupRelay {
             case CpgMessages.MCAST, CpgMessages.PARTIAL -> {
                 boolean isSentHere = satellite.sent.take(message);
                 if (isSentHere && satellite.rejoinMarker != 0 && !reachesMembers(senderNodeId, function, message)) {
-                    satellite.sent.add(message); // keep tracking it: the resent copy may be dropped too
+                    satellite.sent.add(message); // Track the resent copy, which may be dropped too.
                     resend(senderNodeId, message);
                 }
             }
@@ -289,8 +295,8 @@ final class Relay implements GroupRelay {
     }
 
     /**
-     * Rejoins a process that a previous parent reported as gone. Such a leave can arrive late after a partition, and
-     * all members apply it.
+     * Handles a delivered group leave of a satellite's process. If the satellite did not request it, the process
+     * rejoins its group. Such a leave comes from a previous parent, and can arrive late after a partition.
      */
     private void left(int node, Satellite satellite, CpgMessages.GroupProcess process) {
         boolean isRequestedBySatellite = satellite.pendingLeaves.remove(process);
@@ -313,8 +319,8 @@ final class Relay implements GroupRelay {
     }
 
     /**
-     * Returns whether the group's members receive a message. An unfragmented one is delivered if the sender's node has
-     * any member (services reference 2.3).
+     * Returns whether a message is delivered to its group. An unfragmented message is delivered if any process of the
+     * sender's node is in the group; a fragment only if the sending process is (services reference 2.3).
      */
     private boolean reachesMembers(int node, int function, ByteBuffer message) {
         Group group = groups.find(message);
@@ -325,7 +331,8 @@ final class Relay implements GroupRelay {
     }
 
     /**
-     * Returns the satellites that receive a message. All get joins and leaves, but multicasts only of their own groups.
+     * Returns the satellites to which a message is forwarded. Group joins and leaves go to all satellites; a multicast
+     * goes only to those that have a member in its group.
      */
     private List<Integer> recipients(int function, int senderNodeId, ByteBuffer message) {
         return switch (function) {

@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the futures of many sent messages in one task. One future's callback may block on another of them, so the
- * task resubmits itself as a helper while futures remain.
+ * Completes the futures of many sent messages in one task. A callback of one future may block waiting for another, so
+ * the task also submits itself to the executor again, and another thread can complete the remaining futures.
  */
 final class SendCompletions implements Runnable {
     private final List<? extends Runnable> results;
     private final Executor executor;
     private final AtomicInteger next = new AtomicInteger();
 
-    /** The thread that is currently resubmitting this task. It reveals an executor that runs tasks inline. */
+    /** The thread that is resubmitting this task, or null. Used to detect an executor that runs tasks inline. */
     private volatile @Nullable Thread submitter;
 
     SendCompletions(List<? extends Runnable> results, Executor executor) {

@@ -27,7 +27,7 @@ final class Sender {
     /** Index of the session whose turn it is. */
     private int turn;
 
-    /** Sent messages whose results have not been completed yet. */
+    /** The messages that the ring has accepted, but whose futures have not been completed yet. */
     private List<Session.Pending> accepted = new ArrayList<>();
 
     Sender(CpgService service) {
@@ -35,8 +35,8 @@ final class Sender {
     }
 
     /**
-     * Queues a message ahead of all session messages. It is used for satellites, and to undo a delivered join whose
-     * session no longer exists.
+     * Queues a message ahead of the messages of all local sessions. This is used for the messages of satellites, and
+     * for the leave message that cancels a group join whose session closed before the join was delivered.
      *
      * @param nodeId the sender: this node or one of its satellites
      */
@@ -48,7 +48,10 @@ final class Sender {
         return !priorityQueue.isEmpty();
     }
 
-    /** Sends until the queues are empty or the ring is full. Returns the number of session messages sent. */
+    /**
+     * Sends until the sessions' queues are empty or the ring's send queue is full. Returns the number of session
+     * messages sent.
+     */
     int pump(ServiceContext ring, List<Session> sessions) {
         sendAll(ring, sessions);
         List<Session.Pending> done = accepted;
@@ -63,7 +66,8 @@ final class Sender {
         if (!sendPriorityMessages(ring) || !sendJoinsAndLeaves(ring, sessions)) {
             return;
         }
-        // Round robin, resuming where the ring last became full, so that no session starves the others.
+        // Serve the sessions round robin, so that none starves the others. Resume with the session whose turn it was
+        // when the ring's send queue became full.
         Session[] all = sessions.toArray(Session[]::new);
         int idle = 0;
         while (idle < all.length) {
@@ -122,7 +126,7 @@ final class Sender {
         return true;
     }
 
-    /** Sends a session's message immediately. Returns false if the ring is full. */
+    /** Sends a session's message immediately. Returns false if the ring's send queue is full. */
     boolean offer(ServiceContext ring, Session session, ByteBuffer message) {
         return ring.multicast(session.header(message.remaining()), message);
     }
@@ -131,7 +135,7 @@ final class Sender {
         return ring.multicast(CpgMessages.process(CpgMessages.PROCLEAVE, group, processId, reason), EMPTY);
     }
 
-    /** Sends a message, or as many fragments of a long one as fit. Returns false if the ring is full. */
+    /** Sends a message, or as many fragments of a long one as fit. Returns false if the ring's send queue is full. */
     private boolean send(ServiceContext ring, Session session, Session.Pending request) {
         if (request.sizeBytes() > Cpg.MAX_ATOMIC_MESSAGE_BYTES) {
             return sendFragments(ring, session, request);
@@ -145,7 +149,10 @@ final class Sender {
         return isAccepted;
     }
 
-    /** Sends a service's message to the clients in an internal group. Process id 0 makes other services ignore it. */
+    /**
+     * Sends a message from one of the node's own services to the applications that have joined the service's group. The
+     * message carries process id 0, so that the services on other nodes ignore it.
+     */
     private static boolean sendToObservers(ServiceContext ring, Session session, ByteBuffer message) {
         ByteBuffer header = CpgMessages.newMcastHeader();
         CpgMessages.putMcast(header, session.name(), new GroupMember(ring.nodeId(), 0), message.remaining());
@@ -202,7 +209,7 @@ final class Sender {
         boolean isSent = sendPriorityMessages(ring);
         priorityQueue.clear();
         if (!isSent) {
-            return; // the other nodes notice at the next ring change
+            return; // the other nodes remove this node's group members at the next ring change
         }
         for (Session session : sessions) {
             boolean known = session.state == Session.State.JOIN_SENT
@@ -210,7 +217,7 @@ final class Sender {
                     || session.state == Session.State.LEAVING;
             Reason reason = session.isClosed() ? session.leaveReason() : Reason.PROCDOWN;
             if (known && !sendLeave(ring, session.name(), session.processId(), reason)) {
-                return; // the other nodes notice at the next ring change
+                return; // the other nodes remove the remaining members at the next ring change
             }
         }
     }

@@ -6,8 +6,8 @@ import java.util.Queue;
 import java.util.zip.CRC32C;
 
 /**
- * Checksums of the messages that this node has sent for a satellite and that are not yet delivered. They identify this
- * node's messages, because another parent may briefly send for the same satellite.
+ * Checksums of the messages that this node has sent for a satellite and that are not yet delivered. Another parent may
+ * briefly send for the same satellite, so this node uses the checksums to recognise its own messages on delivery.
  */
 final class SentMessages {
     private final Queue<Long> checksums = new ArrayDeque<>();
@@ -17,7 +17,7 @@ final class SentMessages {
         checksums.add(checksum(message));
     }
 
-    /** Removes the oldest checksum and returns true if it matches the delivered message. */
+    /** Returns whether a delivered message matches the oldest checksum, and removes that checksum if it does. */
     boolean take(ByteBuffer message) {
         Long next = checksums.peek();
         if (next == null || next != checksum(message)) {

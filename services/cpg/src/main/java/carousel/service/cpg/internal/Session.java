@@ -24,30 +24,30 @@ import org.jspecify.annotations.Nullable;
  */
 final class Session implements CpgSession {
     enum State {
-        /** The procjoin has not been sent yet. */
+        /** The request to join the group (procjoin) has not been sent yet. */
         JOINING,
-        /** The procjoin has been sent but not delivered. */
+        /** The request to join the group has been sent but not delivered. */
         JOIN_SENT,
-        /** The procjoin has been delivered. */
+        /** The request to join the group has been delivered. */
         JOINED,
-        /** The procleave has not been sent yet. */
+        /** The request to leave the group (procleave) has not been sent yet. */
         LEAVING,
-        /** The procleave has been sent but not delivered. */
+        /** The request to leave the group has been sent but not delivered. */
         LEAVE_SENT,
         ENDED
     }
 
-    /** Why an offered message was rejected. The sender is notified when this cause has gone. */
+    /** Why the session could not accept a message. The sender is notified when it can try again. */
     enum BlockReason {
-        /** The message was accepted, or the sender has been notified. */
+        /** The message was accepted, or the sender has already been notified that it can try again. */
         NONE,
-        /** The join has not been delivered yet. */
+        /** The session's request to join the group has not been delivered yet. */
         JOINING,
-        /** The session has queued messages, which go first. */
+        /** The session has queued messages, which must be sent first. */
         PENDING,
         /** The group's local listeners have a large backlog. */
         BACKLOG,
-        /** The ring is synchronising or full. */
+        /** The ring is synchronising, or its send queue is full. */
         RING
     }
 
@@ -107,7 +107,10 @@ final class Session implements CpgSession {
     /** The leave reason that the other members see. Set before {@link #closed}. */
     private volatile Reason leaveReason = Reason.LEAVE;
 
-    /** Whether the client process has exited. Its join and leave are still sent, since it saw the join succeed. */
+    /**
+     * Whether the client process has exited. The session still sends its join and leave messages, because the client
+     * was told that it had joined the group.
+     */
     private volatile boolean abandoned;
 
     /** Why the session can no longer send. Any thread may set it, before {@link #closed} or when the session ends. */
@@ -144,7 +147,7 @@ final class Session implements CpgSession {
         return CpgMessages.putMcastLength(header, lengthBytes);
     }
 
-    /** Returns whether this is the node's own service in an internal group. */
+    /** Returns whether this session belongs to one of Carousel's own services, as opposed to an application. */
     boolean isService() {
         return listener instanceof InternalGroupListener;
     }
@@ -287,7 +290,7 @@ final class Session implements CpgSession {
         return first;
     }
 
-    /** Removes the current message. Returns false if it has been failed in the meantime. */
+    /** Removes the message that is next to be sent. Returns false if another thread has already failed its future. */
     boolean take(Pending message) {
         boolean waiting = current.compareAndSet(message, null);
         if (waiting) {
@@ -326,7 +329,7 @@ final class Session implements CpgSession {
         }
     }
 
-    /** Ends the session. The reason applies only if the session was not closed earlier. */
+    /** Ends the session. Its error message is {@code reason}, unless an earlier close already set one. */
     void end(String reason) {
         state = State.ENDED;
         String endedWith = endReason;

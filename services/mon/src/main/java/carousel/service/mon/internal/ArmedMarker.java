@@ -88,7 +88,8 @@ final class ArmedMarker {
         try {
             return PREFIX + Files.readString(bootIdFile).strip() + ".";
         } catch (IOException e) {
-            // Without a boot id, markers of earlier boots count as current. At worst the watchdog is opened late.
+            // Without a boot id, a marker from before a reboot looks like a current one. The only harm is that the node
+            // waits needlessly before it opens the watchdog.
             LOG.debug("Cannot read {}: {}", bootIdFile, FileErrors.reason(e));
             return PREFIX + "unknown.";
         }

@@ -28,7 +28,7 @@ abstract class MachineService implements ClusterService {
 
     /** Called on the event loop after {@link #stop}, when the service leaves its node. */
     void detached() {
-        // Nothing to do by default: stop() releases the state that depends on cmap.
+        // Nothing to do by default, because stop() has already released the service's state.
     }
 
     final void bind(Icmap newMap) {

@@ -44,7 +44,7 @@ public final class MonComponent {
     private static final String EXPIRY = "carousel.watchdog.expiry";
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
-    /** Limits the wait for a stalled disk at shutdown. The watchdog device is closed before any disk access. */
+    /** How long shutdown waits for pending disk writes. They do not delay closing the watchdog device. */
     private static final long WORKER_TIMEOUT_SECONDS = 2;
 
     private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> {
@@ -76,7 +76,7 @@ public final class MonComponent {
     }
 
     /** Returns {@link NodeProcess#expiry}. It is kept as a service of the system bundle, to survive bundle restarts. */
-    @SuppressWarnings({"unchecked", "rawtypes"}) // Only this method registers the service.
+    @SuppressWarnings({"unchecked", "rawtypes"}) // The cast is safe: only this method registers the service.
     private static AtomicReference<@Nullable Runnable> expiry(BundleContext system) {
         try {
             for (ServiceReference<AtomicReference> reference :
@@ -94,7 +94,10 @@ public final class MonComponent {
         return expiry;
     }
 
-    /** Registers the services after the optional references are bound, so that the watchdog can open its device. */
+    /**
+     * Registers both services. This waits for activation, because the watchdog needs the optional {@code Watchdogs}
+     * reference to open its device, and that is bound after the constructor has run.
+     */
     @Activate
     void activate(BundleContext bundle) {
         registrations = Stream.of(monitoring, watchdog)

@@ -55,7 +55,10 @@ final class WatchdogDevice {
         this.keepalive = loop.newTimer(this::sendKeepalive);
     }
 
-    /** Opens the device and starts the keepalives, but not before a timer that an earlier process armed has expired. */
+    /**
+     * Opens the device and starts the keepalives. If an earlier process left the watchdog armed, first waits long
+     * enough for the watchdog to reset the machine.
+     */
     void start() {
         process.worker().execute(() -> {
             long delaySeconds = (long) TIMEOUTS_UNTIL_RESET * marker.armedTimeoutSeconds();

@@ -196,7 +196,8 @@ final class WatchdogService extends MachineService implements NodeFailureListene
 
     @Override
     void detached() {
-        // Startup errors must not reset the machine: Corosync detects them before it opens the watchdog.
+        // Treat an error exit as a node failure only if the node has joined a ring. As in Corosync, an error during
+        // startup must not reset the machine.
         if (!hasFailed && hasJoined && process.exitStatus().getAsInt() != 0) {
             nodeFailed();
         }

@@ -57,7 +57,10 @@ final class WatchedResource {
         schedule(Math.max(2 * periodMillis(), DEFAULT_PERIOD_MILLIS));
     }
 
-    /** Restarts the timer after a change of the state or of a setting. The monitor gets time to adopt a new period. */
+    /**
+     * Restarts the timer after the resource's state or a setting has changed. The next check waits for the longer of
+     * the old and new poll periods, so that the resource's monitor has time to switch to the new one.
+     */
     void changed() {
         schedule(Math.max(lastPeriodMillis, periodMillis()));
     }
@@ -107,8 +110,8 @@ final class WatchedResource {
     }
 
     private boolean isFailed() {
-        // Other threads stop resources and delete their keys, and the event may still be queued. Reading both
-        // keys from one snapshot keeps a clean stop from looking like a missing key.
+        // Another thread may stop the resource and delete its keys at any time. Read "state" and "last_updated" from
+        // one snapshot, so that a clean stop is not mistaken for a running resource without "last_updated".
         var keys = map.entries(prefix);
         if (!(keys.get(prefix + "state") instanceof CmapValue.StringValue reported)
                 || IDLE_STATES.contains(reported.text())) {

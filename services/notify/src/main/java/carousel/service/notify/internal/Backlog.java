@@ -11,8 +11,8 @@ final class Backlog {
     static final int MAX_EVENTS = 10_000;
 
     /**
-     * The most failed events that one successful delivery marks for dropping. It limits the loss if a broken receiver
-     * accepts one event by chance.
+     * When the receiver accepts an event, at most this many earlier events that failed are marked to be dropped at
+     * their next failure. This limits the loss of events if a broken receiver accepts one by chance.
      */
     static final int MAX_OVERTAKEN = 16;
 
@@ -23,7 +23,7 @@ final class Backlog {
         /** Whether the event reports a client connection that the receiver itself may have opened. */
         final boolean mayBeFeedback;
 
-        /** The attempts that failed while the receiver was reachable. */
+        /** The number of delivery attempts that failed although the receiver was reachable. */
         int failures;
 
         long firstFailureNanos;
@@ -67,7 +67,10 @@ final class Backlog {
                 .orElse(null);
     }
 
-    /** Removes a delivered entry. Earlier entries that failed are marked, and are dropped if they fail again. */
+    /**
+     * Removes an event that the receiver has accepted. Earlier events whose delivery failed are marked, so that they
+     * are dropped if they fail again.
+     */
     void accepted(Entry accepted) {
         entries.stream()
                 .takeWhile(entry -> entry.notification.sequence() < accepted.notification.sequence())
@@ -77,7 +80,10 @@ final class Backlog {
         entries.remove(accepted);
     }
 
-    /** Clears {@code isOvertaken} on all entries: the receiver is down, which may also explain their failures. */
+    /**
+     * Removes the marks that would drop events at their next failure. Called when the receiver is down, because the
+     * outage, not the events, may have caused the earlier failures.
+     */
     void forgetOvertaking() {
         entries.forEach(entry -> entry.isOvertaken = false);
     }

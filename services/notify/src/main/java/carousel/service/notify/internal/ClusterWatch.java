@@ -164,7 +164,10 @@ final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    /** Tracks one link. The statistics map reports modifications only for exact keys, not for prefixes. */
+    /**
+     * Tracks the key of one link. Each link needs its own tracker, because the statistics map does not report modified
+     * values to prefix trackers.
+     */
     private synchronized void trackLink(String key) {
         if (!isClosed) {
             linkTracks.computeIfAbsent(

@@ -96,8 +96,8 @@ final class DbusReceiver implements Receiver {
     }
 
     /**
-     * Requests the bus name {@code org.corosync} and ignores a denial, which is the system bus's default policy. Only
-     * listeners that match on the sender need the name.
+     * Requests the bus name {@code org.corosync}. The system bus denies this by default. A denial is ignored, because
+     * the name matters only to listeners that filter signals by sender.
      */
     private static void requestName(DBusConnection bus) {
         try {

@@ -56,7 +56,10 @@ final class FaultTracker {
         return events;
     }
 
-    /** Returns an event for each new eviction. Those in the first diagnosis predate the notifier and are skipped. */
+    /**
+     * Returns an event for each new eviction of a node. Evictions in the first diagnosis are skipped, because they
+     * happened before the notifier started.
+     */
     private List<ClusterEvent> evictions(Diagnosis diagnosis) {
         List<ClusterEvent> events = new ArrayList<>();
         for (NodeFault fault : diagnosis.failover().recentFaults()) {

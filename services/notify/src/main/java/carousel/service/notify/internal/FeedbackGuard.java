@@ -7,26 +7,36 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects a receiver that connects to the node whenever it gets an event. Each such connection is an event too, so the
- * receiver would never become idle.
+ * Detects an event receiver, such as a script, that connects to the node whenever it gets an event. Each such
+ * connection causes another event, which results in an endless loop.
  *
- * <p>A connection does not reveal who started the program, and the process has often exited by the time the event is
- * seen. The guard therefore goes by timing. If a program connects during several deliveries and at no other time, the
- * guard pauses the deliveries. A program that stays away during two pauses and returns with the delivery after each
- * belongs to the receiver. A connection at any other time clears the suspicion.
+ * <p>A connection does not reveal who started the connecting program, and its process has often exited by the time the
+ * event is seen. The guard therefore relies on timing. If a program connects during several event deliveries and at no
+ * other time, the guard pauses the deliveries twice. If the program does not connect during either pause, but connects
+ * again with the delivery after each, the receiver is taken to be starting it. A connection at any other time clears
+ * the suspicion.
  *
  * <p>Not thread-safe. Times are values of {@link System#nanoTime}.
  */
 final class FeedbackGuard {
-    /** A connection is reported late, so it is attributed to a delivery that ended up to this long ago. */
+    /**
+     * Client connections are reported with a delay. One that is reported within this time after an event delivery still
+     * counts as opened during that delivery.
+     */
     private static final long LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
-    /** The second delivery pause differs from the first, so that a periodic client cannot match both by chance. */
+    /**
+     * The length of the second pause in event deliveries. It differs from the first, so that a client that connects
+     * periodically cannot match both by chance.
+     */
     private static final long SECOND_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
-    /** Connections of one process within this time count as one run, because a tool opens several in a row. */
+    /**
+     * Connections that one process opens within this time count as one, because a command-line tool opens several in a
+     * row.
+     */
     private static final long SAME_RUN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int PAUSES_FOR_PROOF = 2;
@@ -58,8 +68,10 @@ final class FeedbackGuard {
     }
 
     /**
-     * @param wasHandled false if the receiver was unavailable or timed out, in which case connections in that time
-     *     prove nothing
+     * Records the end of an event delivery.
+     *
+     * @param wasHandled false if the event receiver was unavailable or timed out. The connections seen meanwhile then
+     *     cannot be attributed to it
      */
     void deliveryEnded(long nowNanos, boolean wasHandled) {
         isDelivering = false;
@@ -70,7 +82,10 @@ final class FeedbackGuard {
         }
     }
 
-    /** Records an event, and returns whether its connection was opened during a delivery. */
+    /**
+     * Records that a client connected or disconnected. Returns whether that connection was opened while an event was
+     * being delivered to the receiver.
+     */
     boolean observe(ClusterEvent.Application event, long nowNanos) {
         if (!event.isConnected()) {
             return openedDuringDelivery.remove(event.application());
@@ -90,7 +105,8 @@ final class FeedbackGuard {
             deliveriesBeforePause = MIN_DELIVERIES_BEFORE_PAUSE;
         } else if (wasSuspect && pauseNanos > 0) {
             pauseNanos = 0;
-            // A client that reconnects rapidly must not slow the deliveries down with one pause after another.
+            // The suspected program connected during the pause. Pause less often, so that a client that reconnects
+            // rapidly does not keep delaying the event deliveries.
             deliveriesBeforePause = Math.min(2 * deliveriesBeforePause, MAX_DELIVERIES_BEFORE_PAUSE);
         }
         return false;
@@ -119,7 +135,10 @@ final class FeedbackGuard {
         return pauseNanos > 0 ? endedNanos + pauseNanos - nowNanos : 0;
     }
 
-    /** Returns whether the receiver causes the connections that this program opens during deliveries. */
+    /**
+     * Returns whether the event receiver has been shown to start this program, and so to cause its connections to the
+     * node.
+     */
     boolean belongsToReceiver(String program) {
         Suspect suspect = suspects.get(program);
         return suspect != null && suspect.isProven;

@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Breaks feedback loops that {@link FeedbackGuard} cannot detect, such as a receiver that queries the node some time
- * after an event. Each connection causes two events, so the backlog of such a receiver grows although it accepts
- * events. The guard then drops the program's events for long enough that the feedback stops.
+ * Breaks feedback loops that {@link FeedbackGuard} cannot detect. For example, a receiver of notifications may run a
+ * client program some time after each event. The program connects to the node and disconnects, which causes two more
+ * events, so the receiver's backlog keeps growing. This guard then drops the events about that program until the loop
+ * has died down.
  *
  * <p>Not thread-safe. Times are values of {@link System#nanoTime}.
  */
@@ -15,7 +16,10 @@ final class FloodGuard {
     static final int MAX_QUEUED_EVENTS = 100;
     static final long MUTE_SECONDS = 30;
 
-    /** A receiver that accepts nothing for this long is down or hung, so its backlog does not indicate feedback. */
+    /**
+     * A receiver that accepts no event for this long is down or hung. Its backlog is then not taken as a sign of a
+     * feedback loop.
+     */
     private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** For each client program, how many of its events were queued for a working receiver and not yet accepted. */
@@ -30,7 +34,10 @@ final class FloodGuard {
         return mutedSinceNanos.containsKey(program);
     }
 
-    /** Counts a client program's event. Returns true if it has too many queued, so that its events are now dropped. */
+    /**
+     * Counts an event about a client program. Returns true if too many events about that program are queued, in which
+     * case further ones are dropped for {@link #MUTE_SECONDS}.
+     */
     boolean mutesAfter(String program, long nowNanos) {
         if (!hasAccepted || nowNanos - acceptedNanos > ACTIVE_NANOS) {
             queued.clear();

@@ -114,7 +114,7 @@ record NotifySettings(
 
     /** Returns whether a kind of receiver, such as {@code webhook}, gets events of this type. */
     boolean selects(String receiver, EventType type) {
-        // COROSYNC-MIB has a trap for applications, but corosync-notifyd never sends it.
+        // SNMP gets no application events: COROSYNC-MIB defines a trap for them, but corosync-notifyd never sends it.
         return events.getOrDefault(receiver, Set.of()).contains(type)
                 && !(receiver.equals("snmp") && type == EventType.APPLICATION)
                 && !(type == EventType.FAULT && NOTIFYD_RECEIVERS.contains(receiver));
@@ -128,7 +128,8 @@ record NotifySettings(
     }
 
     /**
-     * Parses a list of event types. Any mistake selects the defaults, so that events of a misspelt type are still sent.
+     * Parses a list of event types. If one is misspelt, returns the defaults, so that the events that the user meant
+     * are not lost.
      */
     private static Set<EventType> types(
             Map<String, String> values, String key, Set<EventType> defaults, List<String> problems) {
@@ -202,13 +203,16 @@ record NotifySettings(
                 return address;
             }
         } catch (URISyntaxException e) {
-            // Reported below. The message of the exception quotes the URL.
+            // The error is reported below, without the exception's message, which quotes the possibly secret URL.
         }
         problems.add("webhook is not a valid http or https URL (its value is not shown because it may be a secret)");
         return null;
     }
 
-    /** Returns whether traps can be sent. Managers would reject those of a v3 user without valid passwords. */
+    /**
+     * Returns whether SNMP traps can be sent. This requires a manager and, for SNMP v3, valid passwords, without which
+     * the manager would reject the traps.
+     */
     boolean hasTraps() {
         SnmpUser user = snmp.user();
         return !snmp.managers().isEmpty() && (user == null || !user.privacy().isEmpty());

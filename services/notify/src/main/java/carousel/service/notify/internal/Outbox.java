@@ -168,15 +168,19 @@ final class Outbox implements AutoCloseable {
     }
 
     /**
-     * Returns whether an event has been failing long enough that later events may be tried first. Once an event has
-     * been dropped, time in the queue counts too, so that the delays of several bad events do not add up.
+     * Returns whether an event has been failing long enough that later events may be tried first. After any event has
+     * been dropped, the time is counted from when this event was queued instead of from its first failure, so that the
+     * waits for several undeliverable events do not add up.
      */
     private synchronized boolean mayBeOvertaken(Entry entry) {
         long sinceNanos = hasDroppedSinceIdle ? entry.notification.queuedNanos() : entry.firstFailureNanos;
         return System.nanoTime() - sinceNanos >= MILLISECONDS.toNanos(timing.exclusiveMillis());
     }
 
-    /** Tries events after the failing one: the untried ones, or else just one, to spare a receiver that is down. */
+    /**
+     * Tries to deliver the untried events that are queued after the failing one. If all have been tried before, retries
+     * only one, to limit the load on a receiver that may be down.
+     */
     private Result offerLaterEvents() throws InterruptedException {
         Result result = Result.FAILED;
         for (int count = 0; count < MAX_LATER_EVENTS_PER_RETRY && result == Result.FAILED; count++) {
@@ -256,7 +260,11 @@ final class Outbox implements AutoCloseable {
         return Result.FAILED;
     }
 
-    /** @param endsForNewEvent whether an event that was never tried reduces the delay to the minimum */
+    /**
+     * Waits before the next delivery attempt.
+     *
+     * @param endsForNewEvent whether to shorten the wait to the minimum if an untried event is queued
+     */
     private synchronized void backOff(long millis, boolean endsForNewEvent) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (!isClosed) {

@@ -9,7 +9,7 @@ import java.io.OutputStream;
 
 /** Prints events to standard output, like {@code corosync-notifyd -o}. */
 final class OutputReceiver implements Receiver {
-    /** Bypasses {@code System.out}, which hides write errors. */
+    /** Standard output. {@code System.out} is not used, because it hides write errors. */
     private final OutputStream out = new FileOutputStream(FileDescriptor.out);
 
     @Override

@@ -66,14 +66,15 @@ final class SnmpReceiver implements Receiver {
     private final long startNanos = System.nanoTime();
     private @Nullable Snmp session;
 
-    /** @param engineBoots called on the receiver's thread, and only for version 3 */
+    /** @param engineBoots supplies the SNMP engine's boot count; called on the sending thread, only for SNMPv3 */
     SnmpReceiver(
             LocalNode local, NotifySettings.Manager manager, NotifySettings.Snmp settings, IntSupplier engineBoots) {
         this.manager = manager;
         this.settings = settings;
         this.engineId = engineId(local.name());
         this.engineBoots = engineBoots;
-        // Informs use the manager's engine id, which is discovered, so ours is not logged (RFC 3414, 1.5.1 and 4).
+        // Log this node's engine id only for SNMPv3 traps. Informs use the manager's engine id instead, which is
+        // discovered automatically (RFC 3414, 1.5.1 and 4).
         if (settings.user() != null && !settings.isInform()) {
             LOG.info("SNMP version 3: the engine's id is 0x{}", HexFormat.of().formatHex(engineId));
         }

@@ -32,7 +32,10 @@ final class WebhookReceiver implements Receiver {
     private static final String HMAC = "HmacSHA256";
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Shorter than the response timeout, which includes it, so that the two failures can be told apart. */
+    /**
+     * The connect timeout. The response timeout also covers connecting, so this one must be shorter for a failure to
+     * connect to be reported as such.
+     */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(9);
 
     private static final int REQUEST_TIMEOUT = 408;
@@ -93,7 +96,10 @@ final class WebhookReceiver implements Receiver {
         return request.build();
     }
 
-    /** Creates the HTTP client on first use. Creation is slow, so doing it at bundle start would miss events. */
+    /**
+     * Returns the HTTP client, and creates it on first use. Creating it is slow and would delay the bundle's start,
+     * during which cluster events would be missed.
+     */
     private HttpClient client() {
         if (client == null) {
             client = HttpClient.newBuilder()
@@ -104,7 +110,10 @@ final class WebhookReceiver implements Receiver {
         return client;
     }
 
-    /** Posts a request and returns the HTTP status. The body is not read, because the timeout does not cover it. */
+    /**
+     * Posts a request and returns the HTTP status. The response body is not read, because reading it has no timeout and
+     * could block forever.
+     */
     private int post(HttpRequest request) throws DeliveryException, InterruptedException {
         try {
             HttpResponse<InputStream> response = client().send(request, HttpResponse.BodyHandlers.ofInputStream());

@@ -81,7 +81,10 @@ final class Nozzle implements AutoCloseable {
         device.write(frame);
     }
 
-    /** Closes the interface and waits for the reader thread, because the kernel keeps an interface that is polled. */
+    /**
+     * Closes the interface and waits for the reader thread to exit, because the kernel does not remove an interface
+     * while a thread still polls it.
+     */
     @Override
     public void close() {
         isClosed = true;

@@ -144,7 +144,8 @@ final class NozzleService implements LocalService {
         try {
             worker.execute(() -> reconcile(loop));
         } catch (RejectedExecutionException e) {
-            // A node that was killed does not detach its services, so the timer may outlive the bundle.
+            // The retry timer can fire after the bundle has stopped, because a killed node does not detach its
+            // services.
             LOG.debug("The virtual interface is not created, because its bundle has stopped.");
         }
     }

@@ -5,8 +5,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds settings that conflict with the quorum device, with Corosync's order and messages (config reference 4.5). A
- * node does not start with such a file, so conflicts arise only on reload, where they disable the device.
+ * Finds the quorum settings that conflict with a quorum device, and reports them in Corosync's order and wording
+ * (config reference 4.5). A conflict at startup prevents the start, so this class sees conflicts only on a reload,
+ * where they disable the device.
  */
 final class DeviceConflicts {
     private final QuorumConfiguration quorum;
@@ -26,7 +27,8 @@ final class DeviceConflicts {
     }
 
     /**
-     * Returns whether the device overrides {@code two_node}. A registered device wins; otherwise {@code two_node} wins.
+     * Returns whether {@code two_node} must be turned off because a quorum device is also configured. That is the case
+     * if the device has already registered. Otherwise {@code two_node} stays on and the device is disabled.
      */
     boolean overridesTwoNode(boolean deviceRegistered) {
         if (device == null || !quorum.twoNode()) {

@@ -47,7 +47,7 @@ final class Listeners<L> {
         }
     }
 
-    /** Adds a listener. The call {@code first} gives it the current state. */
+    /** Adds a listener, and calls it with {@code first} to give it the current state. */
     synchronized void add(L listener, Consumer<? super L> first) {
         expect(listener);
         begin(listener, first);

@@ -31,7 +31,10 @@ final class Outbox {
         }
     }
 
-    /** Sends a message during synchronisation. Returns false if the ring does not accept it. */
+    /**
+     * Sends a message without queueing it, for use while the services synchronise. Returns false if the ring does not
+     * accept it.
+     */
     static boolean sendNow(ServiceContext ring, ByteBuffer message) {
         return ring.multicast(message, EMPTY);
     }

@@ -97,7 +97,8 @@ public final class QuorumComponent implements Quorum, Votequorum {
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindIcmap(Icmap map) {
         keys.bind(map);
-        // The order of the events does not matter: each one resets the key, and cancelling twice has no effect.
+        // The common pool may reorder these events. That is harmless, because each one only cancels wait_for_all and
+        // resets the key.
         CmapTrack track = map.track(
                 CANCEL_WAIT_FOR_ALL,
                 Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.MODIFY),

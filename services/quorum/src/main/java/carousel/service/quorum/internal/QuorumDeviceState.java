@@ -157,7 +157,7 @@ final class QuorumDeviceState {
         setFlags(VoterFlags.with(count.own().flags, VoterFlags.DEVICE_MASTER_WINS, wins));
     }
 
-    /** Rejects calls of a disabled device. Its last vote still counts until its timeout expires. */
+    /** Throws if a reload has disabled the quorum device. The device's last vote counts until it times out. */
     private void requireEnabled() {
         if (count.rules().device().disabled()) {
             throw new CorosyncException(CorosyncStatus.ACCESS, DISABLED);
@@ -214,7 +214,7 @@ final class QuorumDeviceState {
     private void registered(String device) {
         CompletableFuture<@Nullable Void> result = registration;
         if (result == null) {
-            return; // every synchronisation repeats the registration message
+            return; // no request is pending; each synchronisation resends the registration
         }
         registration = null;
         if (!name.isEmpty() && !name.equals(device)) {

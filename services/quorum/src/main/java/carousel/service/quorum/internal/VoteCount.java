@@ -95,8 +95,8 @@ final class VoteCount {
         }
         own.votes = votes.own();
         if (rules.start().allowDownscale()) {
-            // The configured expected votes only limit downscaling. A reload must not lower the current value, because
-            // this node may be in a minority partition.
+            // With allow_downscale, the configured expected votes are only a lower limit. A reload must not lower the
+            // current expected votes, because that could make a minority partition quorate.
             own.expectedVotes = Math.max(votes.expected(), own.expectedVotes);
             barrier = votes.expected();
         } else {
@@ -160,7 +160,8 @@ final class VoteCount {
         voter.votes = votes;
         voter.flags = flags;
         if (!voter.has(VoterFlags.EXTRA_INFORMATION)) {
-            voter.clearExtraInformation(); // or stale data would reappear when the flag is next set
+            // otherwise the old information would reappear when the node sets the flag again
+            voter.clearExtraInformation();
         }
         boolean isLeaving = voter.has(VoterFlags.LEAVING);
         voter.state = isLeaving ? NodeVotes.State.LEAVING : NodeVotes.State.MEMBER;
@@ -175,7 +176,8 @@ final class VoteCount {
             recalculate(isLeaving ? Reason.LEFT : isAuthoritative ? Reason.RECONFIGURED : Reason.NODE_INFO);
         }
         if (voter.has(VoterFlags.QUORATE) && !voter.has(VoterFlags.WAIT_FOR_ALL_STATUS)) {
-            waitsForAll = false; // takes effect at the next count, at the latest when the synchronisation ends
+            // quorum is decided at the next vote count, at the latest when the synchronisation ends
+            waitsForAll = false;
         }
     }
 
@@ -204,7 +206,7 @@ final class VoteCount {
         return members().stream().anyMatch(voter -> voter.has(VoterFlags.DEVICE_REGISTERED));
     }
 
-    /** Handles a node's report of the device's votes. */
+    /** Handles a node's report of the quorum device's votes. */
     void deviceInfo(int senderNodeId, long votes) {
         Voter sender = voters.get(senderNodeId);
         boolean isAuthoritative = sender != null && sender.has(VoterFlags.QUORATE) && !quorate;
@@ -244,7 +246,10 @@ final class VoteCount {
         recalculate(Reason.NODE_INFO);
     }
 
-    /** Sets the flags of the local device. The votes are recounted when this node's {@link #nodeInfo} is delivered. */
+    /**
+     * Sets the flags of this node's quorum device. The votes are not recounted until the ring delivers this node's next
+     * {@link #nodeInfo} message.
+     */
     void setDeviceFlags(int deviceFlags) {
         own.flags = (own.flags & ~VoterFlags.DEVICE) | (deviceFlags & VoterFlags.DEVICE);
     }
@@ -255,8 +260,8 @@ final class VoteCount {
     }
 
     /**
-     * Applies the rules of a reload in one step, without recounting. A count with new votes but old expected votes
-     * could wrongly conclude that all nodes are present.
+     * Applies all quorum settings of a configuration reload together, and does not recount the votes. Counting with the
+     * new votes but the old expected votes could wrongly conclude that all nodes are present.
      */
     void rulesChanged(VoteRules next) {
         rules = next;
@@ -324,7 +329,10 @@ final class VoteCount {
         return isOneVoteEnough() ? 1 : Math.max((expected + 2) / 2, (totalVotes() + 2) / 2);
     }
 
-    /** Returns whether {@code two_node} lets one vote suffice. A voting device counts as one of the two nodes. */
+    /**
+     * Returns whether one vote is enough for quorum because of {@code two_node}. This requires at most two voters, and
+     * a quorum device that casts its vote counts as one of them.
+     */
     private boolean isOneVoteEnough() {
         return rules.twoNode() && members().size() + (deviceCastsVote() ? 1 : 0) <= 2;
     }

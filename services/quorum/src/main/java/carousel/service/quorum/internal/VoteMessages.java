@@ -26,7 +26,10 @@ final class VoteMessages {
     static final int QDEVICE_REG = 2;
     static final int QDEVICE_RECONFIGURE = 3;
     static final int EXTRA_INFORMATION = 4;
-    /** The number of message types with {@code runtime.services.*} counters. Corosync up to 3.1.10 lacks type 4. */
+    /**
+     * The number of message types, each of which has {@code runtime.services.*} counters. The last type, extra_info,
+     * does not exist in Corosync 3.1.10 and older.
+     */
     static final int FUNCTIONS = 5;
 
     static final int MAX_EXTRA_BYTES = 4096;

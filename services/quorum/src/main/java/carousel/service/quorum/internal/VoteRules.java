@@ -38,9 +38,10 @@ record VoteRules(
      * The quorum device settings. They also apply to a device that registers without being configured.
      *
      * @param timeoutMillis the time within which the device must poll again
-     * @param syncTimeoutMillis how long synchronisation waits for the device
-     * @param wasConfigured whether the file has had a device at any time since startup
-     * @param disabled whether devices may not register or vote, because the last file with a device had a conflict
+     * @param syncTimeoutMillis how long the synchronisation after a ring change waits for the device
+     * @param wasConfigured whether corosync.conf has configured a device at any time since startup
+     * @param disabled whether devices may not register or vote, because the most recently configured device conflicted
+     *     with other quorum settings
      */
     record Device(long timeoutMillis, long syncTimeoutMillis, boolean wasConfigured, boolean disabled) {
         private static final Device UNCONFIGURED = new Device(10_000, 30_000, false, false);
@@ -119,7 +120,8 @@ record VoteRules(
         Long explicit = quorum.expectedVotes();
         QuorumConfiguration.Device device = quorum.device();
         if (device == null || device.votes() != null) {
-            // Configured device votes are not added here: the first recount adds them to the expected votes.
+            // The expected votes do not include the device's configured votes yet. They are added when the votes are
+            // first counted.
             return new Votes(
                     own, explicit == null ? capped(sum) : explicit, device == null ? Long.valueOf(0) : device.votes());
         }

@@ -327,7 +327,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         synchronised();
     }
 
-    /** Treats a change of a {@code quorum} key as a reload, as Corosync does. */
+    /** Applies the quorum settings again if a {@code quorum.*} key has changed, as Corosync does. */
     @Override
     public void configurationChanged(ReloadPlan change) {
         if (change.keys().keySet().stream().anyMatch(key -> key.startsWith(KEYS))) {
@@ -336,7 +336,8 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
     }
 
     /**
-     * Applies the configured votes even if the file is unchanged, because other nodes may have reported outdated votes.
+     * Applies the configured votes on every reload, even if corosync.conf is unchanged, because the votes in use may
+     * stem from another node's outdated report.
      */
     @Override
     public void configurationReread(ReloadPlan change) {

@@ -21,7 +21,10 @@ final class VoterFlags {
     /** The quorum device's vote alone makes a partition quorate ({@code master_wins}). */
     static final int DEVICE_MASTER_WINS = 128;
 
-    /** The node has sent extra information. */
+    /**
+     * The node has attached data ("extra information") that all members can read, such as the state of its quorum
+     * device.
+     */
     static final int EXTRA_INFORMATION = 256;
 
     /** All device flags. */

@@ -107,7 +107,8 @@ final class Ykd {
     private void evaluate(Collection<YkdState> all) {
         int last =
                 all.stream().mapToInt(state -> state.lastPrimary().id()).max().orElseThrow();
-        // Both halves of an even split may have formed a component with the same id. Both must allow the new one.
+        // After an even split, each half may have formed a primary component with the same id. The new members must
+        // qualify as the successor of both.
         boolean mayForm = Stream.concat(
                         all.stream().map(YkdState::lastPrimary).filter(session -> session.id() == last),
                         all.stream()
@@ -124,7 +125,7 @@ final class Ykd {
         List<Session> ambiguous = new ArrayList<>(own.ambiguous());
         ambiguous.removeIf(session -> session.id() <= last);
         if (ambiguous.size() == YkdMessages.MAX_ENTRIES) {
-            ambiguous.remove(0); // drop the oldest to fit the message; newer sessions are stricter
+            ambiguous.remove(0); // drop the oldest session so that the list fits into a message
         }
         ambiguous.add(new Session(members, next));
         own = new YkdState(own.lastPrimary(), ambiguous, next);

@@ -38,7 +38,10 @@ final class YkdMessages {
 
     private YkdMessages() {}
 
-    /** Encodes a state. Leaves {@code last_formed} empty: it would only resolve ambiguous sessions earlier. */
+    /**
+     * Encodes a state message. The field {@code last_formed} is left empty, because it is only an optimisation that
+     * lets receivers resolve ambiguous sessions sooner.
+     */
     static ByteBuffer state(YkdState state) {
         ByteBuffer message = ByteBuffer.allocate(STATE_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
         put(message, LAST_PRIMARY_OFFSET, state.lastPrimary());

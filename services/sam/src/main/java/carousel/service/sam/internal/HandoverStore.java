@@ -10,8 +10,9 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
 /**
- * Keeps applications between one supervisor and the next. The store is a service of the system bundle, so it outlives
- * this bundle. It therefore holds only JDK classes, in the {@link HandoverFormat}.
+ * Holds the supervised applications while the sam bundle is restarted or updated, so that the new supervisor can take
+ * them over. The store is a service of the OSGi system bundle and outlives the sam bundle, so it may hold only JDK
+ * classes (see {@link HandoverFormat}).
  */
 final class HandoverStore {
     /** The OSGi property that identifies the store. It must not change, because release 0.2.0 uses it too. */

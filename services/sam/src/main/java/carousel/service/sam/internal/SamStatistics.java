@@ -36,7 +36,7 @@ final class SamStatistics implements StatisticsSource {
         Map<String, CmapValue> values = new HashMap<>();
         for (ApplicationStatus application : applications) {
             if (!ApplicationKeys.isName(application.name())) {
-                continue; // the name was rejected and is not valid in a key
+                continue; // an invalid application name cannot be used in a cmap key
             }
             String prefix = PREFIX + application.name() + ".";
             values.put(prefix + "state", CmapValue.of(application.state().name().toLowerCase(Locale.ROOT)));

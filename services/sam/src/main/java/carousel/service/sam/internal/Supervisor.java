@@ -141,7 +141,7 @@ final class Supervisor implements ChildAcceptor {
                 start(next.get(), snapshot);
             }
         });
-        // The future fails if the supervisor is replaced meanwhile. The next supervisor then finishes the job.
+        // The future fails if this supervisor stops meanwhile. The next supervisor then completes the replacement.
         Futures.logFailureAtDebug(replaced, LOG, "Replacing application " + name);
     }
 
@@ -272,7 +272,8 @@ final class Supervisor implements ChildAcceptor {
     List<Handover> handOver() {
         List<Handover> handovers = new ArrayList<>();
         applications.forEach((name, application) -> {
-            // For an application that is being replaced or removed, the next supervisor follows corosync.conf.
+            // Mark an application that is being replaced or removed as configured, so that the next supervisor replaces
+            // or removes it according to corosync.conf.
             boolean isConfigured = configured.contains(name) || successors.containsKey(name);
             handovers.add(new Handover(
                     name, ApplicationKeys.of(application.settings()), isConfigured, application.handOver()));

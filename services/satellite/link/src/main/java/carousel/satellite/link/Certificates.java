@@ -34,8 +34,8 @@ final class Certificates {
     private static final int MAX_FILE_BYTES = 1 << 20;
 
     /**
-     * Disables TLS session resumption, which would skip the check of the peer's certificate. The JDK issues no session
-     * tickets for a timeout above seven days.
+     * A session timeout that disables TLS session resumption, because the JDK issues no session tickets for a timeout
+     * above seven days. Resumption would skip the check of the peer's certificate.
      */
     private static final long NO_RESUMPTION_TIMEOUT_SECONDS = TimeUnit.DAYS.toSeconds(8);
 

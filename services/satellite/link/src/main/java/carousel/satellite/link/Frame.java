@@ -23,7 +23,7 @@ import java.util.List;
  * </pre>
  */
 public sealed interface Frame {
-    /** The protocol version. Earlier versions are rejected. Later versions may only add to the protocol. */
+    /** The protocol version. Peers with a lower version are rejected. Higher versions may only add to the protocol. */
     int VERSION = 2;
 
     /**
@@ -54,7 +54,7 @@ public sealed interface Frame {
     /** Rejects the connection with an error message. The sender then closes it. */
     record Rejection(String reason) implements Frame {}
 
-    /** The satellite has sent the joins of all its processes. */
+    /** Signals that the satellite has sent the group joins of all its processes. */
     record Ready() implements Frame {}
 
     /** Starts a ring change. The messages delivered until {@link RingDone} are the member lists of the groups. */
@@ -87,6 +87,6 @@ public sealed interface Frame {
     /** The response to a request. */
     record Response(int number, Result result) implements Frame {}
 
-    /** A change of a key that the satellite tracks. */
+    /** A change of a cmap key that the satellite tracks. */
     record MapChange(int track, CmapEvent event) implements Frame {}
 }

@@ -69,7 +69,10 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** The connection is closed after this time without input. */
     private static final long IDLE_TIMEOUT_MILLIS = 5000;
 
-    /** An idle standby connection multiplies the keepalive interval and the idle timeout by this. */
+    /**
+     * The keepalive interval and the idle timeout are this many times longer on a standby connection, which a node
+     * keeps open so that it can take over as the satellite's parent.
+     */
     private static final int STANDBY_FACTOR = 15;
 
     /** Certificate expiry is rechecked at least this often, because the wall clock can jump. */

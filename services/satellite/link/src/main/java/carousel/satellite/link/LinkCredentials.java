@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
 public final class LinkCredentials {
     /** Receives the result of {@link LinkCredentials#load} on the event loop, unless the credentials are unchanged. */
     public interface Listener {
-        /** Reports the first credentials, or different ones. Connections made with earlier ones must be closed. */
+        /**
+         * Reports that credentials were loaded for the first time or have changed. Connections that use the previous
+         * credentials must be closed.
+         */
         void changed(LinkSecurity security);
 
         /** Reports that loading failed and that there are no earlier credentials. The reason has been logged. */

@@ -4,8 +4,8 @@ import carousel.api.cmap.CmapMap;
 import java.util.List;
 
 /**
- * The cmap prefixes that a satellite may read. The parent publishes them in a key, so that the satellite can reject a
- * tracker immediately. A parent of version 0.2.0 does not have the key, and allows everything.
+ * The cmap key prefixes that a satellite may read. The parent publishes them in {@link #KEY}, so that the satellite can
+ * itself reject a request to track other keys. A parent of release 0.2.0 does not publish them and allows all keys.
  *
  * @param prefixes the empty prefix stands for all keys
  */

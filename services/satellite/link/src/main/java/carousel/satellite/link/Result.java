@@ -16,10 +16,10 @@ public sealed interface Result {
     /** The call succeeded and has no return value. */
     record Done() implements Result {}
 
-    /** A value of the map. */
+    /** The value of a cmap key. */
     record Value(CmapValue value) implements Result {}
 
-    /** Entries of the map. */
+    /** Several cmap keys with their values. */
     record Keys(NavigableMap<String, CmapValue> entries) implements Result {}
 
     /** The votes of a node and of the cluster. */

@@ -14,7 +14,7 @@ final class OrderedListeners<L> {
     /** The most recently queued call of each listener. */
     private final IdentityHashMap<L, CompletableFuture<Void>> lastCalls = new IdentityHashMap<>();
 
-    /** Adds a listener. The call {@code first} gives it the current state. */
+    /** Adds a listener and queues {@code first} as its first callback, which should give it the current state. */
     synchronized void add(L listener, Consumer<? super L> first) {
         lastCalls.put(listener, call(CompletableFuture.completedFuture(null), listener, first));
     }

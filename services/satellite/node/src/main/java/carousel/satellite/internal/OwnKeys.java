@@ -23,7 +23,10 @@ final class OwnKeys {
      */
     private static final String NODELIST_ENTRY = "nodelist.node.65535.nodeid";
 
-    /** Newer versions of {@code corosync-cfgtool -R} take their exit status from the error message. */
+    /**
+     * The key for the error of the last reload. Newer versions of {@code corosync-cfgtool -R} derive their exit status
+     * from it.
+     */
     private static final String RELOAD_ERROR = "config.reload_error_message";
 
     private static final String RELOAD_STATUS = "config.reload_status";
@@ -43,10 +46,10 @@ final class OwnKeys {
     }
 
     /**
-     * Returns all keys.
+     * Returns all cmap keys that the satellite supplies itself.
      *
-     * @param readable null while unknown
-     * @param lastReload null before the first reload
+     * @param readable the key prefixes that the parent lets the satellite read, or null while they are unknown
+     * @param lastReload the result of the last reload, or null before the first
      */
     static NavigableMap<String, CmapValue> of(
             int nodeId, int parentId, @Nullable ReadablePrefixes readable, @Nullable ReloadResult lastReload) {

@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Remembers the joins of this satellite's processes, so that they can be sent to each new parent. */
+/**
+ * Remembers the process groups that this satellite's processes have joined, so that their join messages can be resent
+ * to each new parent.
+ */
 final class OwnProcesses {
     private final Map<ByteBuffer, ByteBuffer> joins = new LinkedHashMap<>();
 
@@ -17,7 +20,10 @@ final class OwnProcesses {
                 && RequestHeader.service(RequestHeader.id(message)) == CpgWireFormat.SERVICE_ID;
     }
 
-    /** Returns whether a cpg message is a join list or down list. The parent sends those for the satellite. */
+    /**
+     * Returns whether a cpg message is a join list or down list, which nodes exchange after a ring change. The parent
+     * sends these on the satellite's behalf.
+     */
     static boolean isList(ByteBuffer message) {
         int function = RequestHeader.function(RequestHeader.id(message));
         return function == CpgWireFormat.JOINLIST || function == CpgWireFormat.DOWNLIST;

@@ -40,7 +40,10 @@ final class ParentAcceptor implements LinkChannel.Listener {
     /** The limit of pending handshakes per host, so that a flood from one host cannot lock out other parents. */
     private static final int MAX_PENDING_HANDSHAKES_PER_HOST = 4;
 
-    /** The maximum number of standby connections. One more replaces the oldest, whose node may be dead. */
+    /**
+     * The maximum number of standby connections, which ring nodes keep open in case the parent fails. A further
+     * connection replaces the oldest one, whose node may be dead.
+     */
     private static final int MAX_STANDBYS = 4;
 
     private static final int BACKLOG_BYTES = 4 << 20;
@@ -219,7 +222,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
         return null;
     }
 
-    /** Returns why the satellite cannot switch to this valid parent now, or null if it can. */
+    /** Returns why the satellite cannot switch to the parent that sent this hello, or null if it can switch now. */
     private @Nullable String conflict(Frame.ParentHello hello) {
         SatelliteRing ring = parent.ring();
         if (ring == null) {
@@ -232,8 +235,8 @@ final class ParentAcceptor implements LinkChannel.Listener {
     }
 
     /**
-     * Returns whether to switch to a parent whose ring does not contain the current parent. The quorate parent wins,
-     * and otherwise the one with the newer ring.
+     * Returns whether the parent that sent this hello should replace the current parent. The current parent must be
+     * absent from its ring. If only one of the two is quorate, that one wins; otherwise the newer ring wins.
      */
     private boolean isBetter(Frame.ParentHello hello, SatelliteRing ring) {
         return !hello.members().contains(parent.parentId())
@@ -260,7 +263,8 @@ final class ParentAcceptor implements LinkChannel.Listener {
         if (channel.hasAuthenticationFailed()) {
             rejectionLog.rejected(channel.host(), reason);
         } else {
-            // Parents routinely abandon connections, for example while they decide which serves this satellite.
+            // This is routine: ring nodes abandon connections, for example while they decide which of them becomes the
+            // parent.
             LOG.debug("The connection from {} ended: {}", channel.address(), reason);
         }
     }

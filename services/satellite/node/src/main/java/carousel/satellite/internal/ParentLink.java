@@ -38,10 +38,10 @@ final class ParentLink {
     }
 
     /**
-     * The nodes that the satellite reaches.
+     * The ring nodes that this satellite can reach through its parent.
      *
-     * @param parentAddress the address of the parent, through which it reaches all of them
-     * @param members the members of the parent's ring
+     * @param parentAddress the address of the parent
+     * @param members the node ids of the members of the parent's ring
      */
     record Route(String parentAddress, List<Integer> members) {
         static final Route NONE = new Route("", List.of());
@@ -55,13 +55,13 @@ final class ParentLink {
     private @Nullable LinkChannel channel;
     private boolean quorate;
 
-    /** Set on the event loop, read by any thread. */
+    /** This satellite's node id. Set on the event loop, read by any thread. */
     private volatile int nodeId;
 
     /** The parent's node id, or 0 without a parent. Set on the event loop, read by any thread. */
     private volatile int parentId;
 
-    /** Set on the event loop, read by any thread. */
+    /** The parent's address and the members of its ring. Set on the event loop, read by any thread. */
     private volatile Route route = Route.NONE;
 
     /** Thread-safe. */
@@ -100,7 +100,7 @@ final class ParentLink {
         return parentId;
     }
 
-    /** Thread-safe. */
+    /** Returns the parent's address and the members of its ring. Thread-safe. */
     Route route() {
         return route;
     }

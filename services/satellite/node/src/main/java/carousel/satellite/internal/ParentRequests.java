@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 /** Sends requests from any thread to the parent, and completes their futures outside the event loop. */
 record ParentRequests(EventLoop loop, ParentLink parent) {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
-    /** Requests need a timeout: a parent whose ring is blocked keeps the connection alive but does not read. */
+    /**
+     * The timeout of a request. It is needed because a parent whose ring is blocked stops reading requests but keeps
+     * the connection alive.
+     */
     static final long TIMEOUT_SECONDS = 5;
 
     /**
@@ -77,7 +80,7 @@ record ParentRequests(EventLoop loop, ParentLink parent) {
         return cause instanceof CorosyncException error && error.status() == status;
     }
 
-    /** Completes like the request, but with the substitute if the request fails because there is no parent. */
+    /** Returns a future with the request's result, or with {@code substitute} if the satellite has no parent. */
     <T> CompletableFuture<T> orWithoutParent(CompletableFuture<T> request, T substitute) {
         return request.exceptionallyCompose(
                 failure -> hasStatus(failure, CorosyncStatus.TRY_AGAIN) && parent.parentId() == 0

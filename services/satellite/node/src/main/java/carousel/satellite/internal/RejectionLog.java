@@ -9,8 +9,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs rejected connections. A host that keeps failing for one reason is reported at growing intervals. Since any host
- * can connect, there is also a limit of one line a second in total. Use it on the event loop only.
+ * Logs rejected connections, with two rate limits. Repeated rejections of one host for the same reason are logged at
+ * growing intervals. In total, at most one line per second is logged, because any number of hosts can connect. Use it
+ * on the event loop only.
  */
 final class RejectionLog {
     private static final int MAX_REMEMBERED = 256;

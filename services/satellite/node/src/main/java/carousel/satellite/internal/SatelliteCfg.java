@@ -89,7 +89,7 @@ public final class SatelliteCfg implements Cfg {
         if (route.members().contains(nodeId)) {
             return state;
         }
-        // Only the parent knows whether this is an absent node or an unknown id.
+        // The node is not in the ring. Ask the parent for its addresses to find out whether it is configured at all.
         return addresses(nodeId)
                 .thenCompose(known -> state)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(

@@ -38,7 +38,8 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
     /**
-     * Answered locally while there is no parent, or {@code corosync-quorumtool} would report quorum as unconfigured.
+     * The satellite supplies this key itself while it has no parent. Otherwise {@code corosync-quorumtool} would report
+     * that quorum is not configured.
      */
     private static final String QUORUM_PROVIDER = "quorum.provider";
 

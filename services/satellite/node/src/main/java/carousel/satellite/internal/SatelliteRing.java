@@ -22,8 +22,9 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * The satellite's replacement for totem. With a parent, it shows the members of the parent's ring and exchanges cpg
- * messages with the parent in ring order. Without a parent, it is a single-node ring.
+ * Replaces Totem on a satellite, a node outside the ring that is served by a ring member (its parent). While connected,
+ * it presents the members of the parent's ring and exchanges cpg messages with the parent in ring order. Without a
+ * parent, it acts as a single-node ring.
  *
  * <p>Messages of other services stay on this node. Synchronisation messages are answered locally on behalf of all
  * members, because the real members have already synchronised when the parent reports a ring.
@@ -48,7 +49,10 @@ final class SatelliteRing implements Totem {
     private boolean turnScheduled;
     private boolean stepsWanted;
 
-    /** Whether the parent has sent the members of all groups. Synchronisation barriers are held until then. */
+    /**
+     * Whether the parent has sent the members of all process groups for the current ring. The synchronisation's barrier
+     * messages are not delivered until then.
+     */
     private boolean complete;
 
     private final Queue<Runnable> barriers = new ArrayDeque<>();
@@ -57,10 +61,13 @@ final class SatelliteRing implements Totem {
     /** Frames from the parent that wait until the services are synchronised. */
     private final Queue<Frame> deferredFrames = new ArrayDeque<>();
 
-    /** The cpg messages that were sent to the parent and have not been delivered yet. */
+    /** The cpg messages that were sent to the parent and that the ring has not delivered back to this satellite yet. */
     private final UnreturnedMessages unreturned = new UnreturnedMessages();
 
-    /** Whether a new parent has received the joins but has not reported its ring yet. */
+    /**
+     * Whether this satellite has sent the group joins of its processes to a new parent, and is waiting for that parent
+     * to report its ring.
+     */
     private boolean isAwaitingParentRing;
 
     private boolean wasRejected;
@@ -120,7 +127,8 @@ final class SatelliteRing implements Totem {
         if (isForGroups && parent.isConnected()) {
             unreturned.add(message);
             parent.send(new Frame.Multicast(message));
-        } else if (isForGroups && !deferredFrames.isEmpty()) { // queue after the messages sent to the lost parent
+        // The parent is lost. Deliver this message locally, after the earlier ones that are still queued.
+        } else if (isForGroups && !deferredFrames.isEmpty()) {
             unreturned.add(message);
             deferredFrames.add(new Frame.Delivered(nodeId, message));
             schedule();
@@ -217,7 +225,10 @@ final class SatelliteRing implements Totem {
 
     // ---- from the parent's connection
 
-    /** Sends the joins of all local processes to a new parent. Nothing else is sent until it has reported its ring. */
+    /**
+     * Tells a new parent which groups the local processes have joined. No other cpg message is sent until the parent
+     * has reported its ring.
+     */
     void parentConnected() {
         isAwaitingParentRing = true;
         processes.joins().forEach(join -> parent.send(new Frame.Multicast(join)));
@@ -233,7 +244,8 @@ final class SatelliteRing implements Totem {
         deferredFrames.clear();
         if (running) {
             formSingleNodeRing();
-            // As in a partitioned ring, this node receives its own pending messages, even if no other node does.
+            // Deliver locally the messages that the lost parent never returned. A node in a partitioned ring likewise
+            // receives its own messages, even if no other node does.
             unreturned.forEach(message -> deferredFrames.add(new Frame.Delivered(nodeId, message)));
         } else {
             unreturned.clear();
@@ -261,7 +273,7 @@ final class SatelliteRing implements Totem {
         }
     }
 
-    /** Returns whether the ring change has arrived completely, but the services have not finished synchronising. */
+    /** Returns whether the parent has finished reporting a new ring, but the local services are still synchronising. */
     private boolean isCatchingUp() {
         return complete && !synchronised;
     }
@@ -270,7 +282,9 @@ final class SatelliteRing implements Totem {
         if (frame instanceof Frame.Delivered message) {
             ByteBuffer bytes = message.message();
             if (!OwnProcesses.isForGroups(bytes)) {
-                return; // accept only cpg, or any parent could kill or reload this node
+                // Ignore messages for services other than cpg. Otherwise any parent could kill this node or make it
+                // reload.
+                return;
             }
             if (message.senderNodeId() != nodeId || OwnProcesses.isList(bytes) || unreturned.take(bytes)) {
                 delivered++;

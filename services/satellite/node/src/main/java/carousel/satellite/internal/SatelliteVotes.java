@@ -95,7 +95,7 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
             announce(membership.change().ring(), membership.change().members());
         } else if (frame instanceof Frame.Quorum quorum) {
             state = quorum.state();
-            if (announcedRing.equals(RingId.NONE)) { // a new parent sends no membership until its ring changes
+            if (announcedRing.equals(RingId.NONE)) { // a new parent sends no Membership frame until its ring changes
                 announce(quorum.state().ring(), quorum.state().members());
             }
             Futures.whenDone(nodes(), LOG, "Reporting a quorum change", (nodes, failure) -> {

@@ -19,9 +19,8 @@ final class UnreturnedMessages {
     }
 
     /**
-     * Removes a delivered message and all earlier ones, and returns whether it was pending. A message with this node's
-     * id that is not pending came from a previous parent. It is either one that this node already delivered while it
-     * was alone, or a leave for one of its processes, which the current parent corrects.
+     * Removes a message that the ring has delivered, and all messages sent before it, from the pending ones. Returns
+     * false if the message was not pending, which means that a previous parent sent it for this satellite.
      */
     boolean take(ByteBuffer message) {
         int before = 0;

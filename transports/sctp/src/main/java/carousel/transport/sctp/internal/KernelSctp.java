@@ -43,7 +43,10 @@ final class KernelSctp implements Sctp {
     private final SctpServerChannel server;
     private final IgnoreNotifications ignoreNotifications = new IgnoreNotifications();
 
-    /** Passes received packets to the event loop. If it falls behind, reading stops and flow control slows peers. */
+    /**
+     * Passes received packets to the event loop. If the loop falls behind, reading stops and SCTP's flow control slows
+     * the peers down.
+     */
     private final PacketBatches<KernelAssociation> incoming;
 
     private final InetSocketAddress localAddress;

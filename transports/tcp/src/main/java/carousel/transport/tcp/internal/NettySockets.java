@@ -179,7 +179,7 @@ final class NettySockets implements Sockets {
             channel.closeFuture().addListener(closed -> accepted.remove(connection));
             return true;
         } catch (IOException | ChannelException e) {
-            return false; // There is no key yet, or the peer has disconnected. The peer retries.
+            return false; // The TLS key is not set yet, or the peer has disconnected. The peer will connect again.
         }
     }
 
@@ -214,7 +214,8 @@ final class NettySockets implements Sockets {
         }
         attempt.addListener(done -> {
             if (!done.isSuccess()) {
-                loop.execute(() -> connection.connectFailed(done.cause())); // Deferred until connect() returns.
+                // Deferred, so that the failure is reported only after connect() has returned.
+                loop.execute(() -> connection.connectFailed(done.cause()));
             }
         });
         return connection;

@@ -195,7 +195,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         if (isOpen) {
             close();
         } else {
-            abort(); // The peer would misread a TLS alert during the handshake as a wrong key.
+            abort(); // Skip the TLS close alert: during the handshake, the peer would take it for a wrong key.
         }
         ConnectionListener current = listener;
         if (current != null) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * because the kernel's retry interval for an old one keeps growing.
  */
 final class TcpLink implements TransportLink {
-    /** The length field of a packet has two bytes. */
+    /** The largest packet size that fits into the two-byte length field. */
     static final int MAX_PACKET_BYTES = 65_535;
 
     /** A connection that lasted this long is reopened without delay when it breaks. */
@@ -74,7 +74,7 @@ final class TcpLink implements TransportLink {
     /** Whether a packet has arrived from the peer since the outgoing connection was started. */
     private boolean hasReceived;
 
-    /** Whether the link was up at the last key change. */
+    /** Whether the cluster key changed while the link was up. The link then stays up briefly while it reconnects. */
     private boolean hasKeyChanged;
 
     private long keyChangeNanos;

@@ -68,7 +68,10 @@ final class Backlog {
         queue.clear();
     }
 
-    /** Cancels the timer only if it is running, because an endpoint that failed to bind may be closed on any thread. */
+    /**
+     * Cancels the retry timer if it is running. The check is needed because timers may be used only on the event loop,
+     * and an endpoint that failed to bind may be closed on any thread.
+     */
     private void stopTimer() {
         if (isTimerRunning) {
             isTimerRunning = false;

@@ -52,7 +52,10 @@ final class DatagramReceiver extends ChannelInboundHandlerAdapter {
         received = false;
     }
 
-    /** Keeps the channel open, because datagrams are independent and the error may concern a packet that was sent. */
+    /**
+     * Handles a socket error without closing the channel. The error does not affect later datagrams, and may be an ICMP
+     * error about a packet sent earlier.
+     */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (errorQueue != null && errorQueue.isInUse() && SendFailure.mayBeCausedByAnotherPacket(cause)) {

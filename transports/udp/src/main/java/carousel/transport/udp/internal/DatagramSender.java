@@ -55,7 +55,7 @@ final class DatagramSender {
     private final Backlog backlog;
     private final LogLimiter lossLog = LogLimiter.every(Duration.ofSeconds(10));
     private final ArrayDeque<PendingSend> free = new ArrayDeque<>();
-    /** The links that have collected packets not yet passed to the kernel, oldest first. */
+    /** The links whose collected packets have not been passed to the kernel yet, oldest first. */
     private final ArrayDeque<UdpLink> open = new ArrayDeque<>();
 
     private final Runnable flushTask = this::flush;
@@ -107,7 +107,10 @@ final class DatagramSender {
         scheduleFlush();
     }
 
-    /** Adds packets to the link's group for one UDP_SEGMENT send. If they do not fit, writes it and starts another. */
+    /**
+     * Adds packets to those that the link is collecting for one UDP_SEGMENT send. If they do not fit, writes the
+     * collected packets first and starts a new group.
+     */
     private void collect(UdpLink link, ByteBuffer packets, int packetSizeBytes) {
         OpenGroup group = link.openGroup();
         if (!group.isEmpty()) {
@@ -261,10 +264,10 @@ final class DatagramSender {
     }
 
     /**
-     * Returns whether the failure may belong to another packet, so that this one should be retried. That is the case if
-     * a network error was pending on the socket. It is also assumed for the first failure, because the kernel sets the
-     * socket error slightly after it fills the error queue. It is not the case if the kernel reported this packet as
-     * too long.
+     * Returns whether a send may have failed because of an earlier packet's error, so that it should be retried. This
+     * is assumed if a network error was pending on the socket. It is also assumed the first time a send fails, because
+     * the kernel sets the socket error slightly after it fills the error queue. It is never assumed if the kernel
+     * reported this packet as too long.
      */
     private boolean isCausedByAnotherPacket(UdpLink link, SendFailure failure, Throwable cause, int failures) {
         if (!SendFailure.mayBeCausedByAnotherPacket(cause)) {
@@ -309,8 +312,9 @@ final class DatagramSender {
     }
 
     /**
-     * Sends packets individually after the kernel rejected them as one UDP_SEGMENT send. Segmentation was the cause
-     * only if the kernel then accepts a full-size packet; an invalid source address fails both ways.
+     * Sends packets individually after the kernel rejected them as one UDP_SEGMENT send. This also tests UDP_SEGMENT:
+     * it is to blame only if the kernel now accepts a full-size packet. Other causes, such as an invalid source
+     * address, make the individual sends fail too.
      */
     private void resend(UdpLink link, ByteBuf group, int packetSizeBytes) {
         try {

@@ -103,7 +103,10 @@ final class LinkReports {
         loop.execute(() -> reportTooLong(link, packetSizeBytes, mtuBytes));
     }
 
-    /** Reports a packet that the local firewall dropped. It counts as too long, as some rules drop long packets. */
+    /**
+     * Reports a packet that the local firewall dropped. It is reported as too long, because some firewall rules drop
+     * packets by length.
+     */
     void filtered(UdpLink link, int packetSizeBytes) {
         loop.execute(() -> reportTooLong(link, packetSizeBytes, 0));
     }

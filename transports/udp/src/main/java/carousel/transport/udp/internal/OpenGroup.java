@@ -14,7 +14,10 @@ final class OpenGroup {
     private int packetSizeBytes;
     private boolean listed;
 
-    /** Returns whether the sender's list of groups to flush contains this group. A listed group may be empty. */
+    /**
+     * Returns whether this group of packets is already on the list of groups to flush. That can be true even if it is
+     * empty.
+     */
     boolean isListed() {
         return listed;
     }

@@ -7,8 +7,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the outcome of sending one datagram or group to the sender. Netty needs a promise per write to identify the
- * one that failed. This promise never completes, so it can be reused and avoids an allocation per write.
+ * Reports the outcome of writing one datagram, or one segmented group of datagrams, to the {@link DatagramSender}.
+ * Netty needs a promise per write to identify the one that failed. This promise never completes, so it can be reused
+ * without an allocation.
  */
 final class PendingSend extends DefaultChannelPromise {
     private final DatagramSender sender;
@@ -57,8 +58,8 @@ final class PendingSend extends DefaultChannelPromise {
     }
 
     /**
-     * Returns whether this full-size packet is resent alone after a UDP_SEGMENT send failed. If it succeeds, the kernel
-     * cannot segment.
+     * Returns whether this full-size packet is being resent on its own after a segmented send (UDP_SEGMENT) failed. If
+     * the packet then gets through, the kernel does not support segmentation.
      */
     boolean isFromRejectedGroup() {
         return split;

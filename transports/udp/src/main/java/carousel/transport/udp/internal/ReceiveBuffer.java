@@ -19,7 +19,10 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     /** Maximum number of packets read per wake-up before other channels and timers run. */
     private static final int EPOLL_PACKETS_PER_READ = 256;
 
-    /** The packets read per wake-up with NIO. It is low because NIO needs a separate buffer for each of them. */
+    /**
+     * Maximum number of packets read per wake-up with NIO. It is low because NIO needs a separate buffer for each
+     * packet.
+     */
     private static final int NIO_PACKETS_PER_READ = 8;
 
     private final ByteBufAllocator allocator;

@@ -14,11 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets libknet's socket options (knet-wire 6.1), except those for error reporting, which {@link ErrorQueue} manages.
+ * Sets the same socket options as libknet (knet-wire 6.1), except those for error reporting, which {@link ErrorQueue}
+ * manages.
  *
- * <p>NIO has no raw socket options, so with NIO an address must exist before it can be bound. On JDK 19 and later, NIO
- * sets the "don't fragment" flag, and the kernel then enforces the path MTU that it knows. On older JDKs the kernel's
- * default path MTU discovery applies.
+ * <p>NIO cannot set {@code IP_FREEBIND}, so with NIO an address must exist before it can be bound. On JDK 19 and later,
+ * NIO sets the "don't fragment" flag, and the kernel then enforces the path MTU that it knows. On older JDKs the
+ * kernel's default path MTU discovery applies.
  */
 final class SocketOptions {
     /** The requested size of the socket's receive and send buffers. */

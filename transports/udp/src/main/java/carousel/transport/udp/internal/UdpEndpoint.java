@@ -133,9 +133,9 @@ final class UdpEndpoint implements TransportEndpoint {
     }
 
     /**
-     * Enables coalescing of one sender's packets (UDP_GRO) if the kernel supports it. Netty splits them by the segment
-     * size that {@code recvmsg} reports. {@code recvmmsg} (MAX_DATAGRAM_PAYLOAD_SIZE) is not used, because Netty 4.2.18
-     * loses that size with it.
+     * Lets the kernel merge consecutive packets from one sender into one read (UDP_GRO), if it supports that. Netty
+     * splits them again by the segment size that {@code recvmsg} reports. Batched reads with {@code recvmmsg} stay off,
+     * because Netty 4.2.18 loses the segment size with them.
      */
     private void coalesceOnReceive() {
         try {

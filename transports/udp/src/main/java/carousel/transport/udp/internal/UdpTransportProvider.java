@@ -97,7 +97,7 @@ public final class UdpTransportProvider implements TransportProvider {
     }
 
     void unbindSocketErrors(SocketErrors service) {
-        // When a higher-ranked service replaces this one, the new service is bound before this call.
+        // Ignore a service that has been replaced. OSGi binds a higher-ranked service before it unbinds the old one.
         if (service.equals(socketErrors)) {
             socketErrors = null;
             endpoints.forEach(this::applySocketErrors);

@@ -39,8 +39,8 @@ final class Attachments {
     /**
      * Creates an instance without attaching anything.
      *
-     * @param pins the directory of pinned links, including those of an earlier process; null if links end with this
-     *     process
+     * @param pins the directory in which BPF links are pinned, by this process or an earlier one; null if the links
+     *     should end with this process
      * @param vethPeersReady whether the peers of veth interfaces accept packets sent by native XDP
      */
     Attachments(@Nullable Path pins, boolean vethPeersReady) {
@@ -130,7 +130,8 @@ final class Attachments {
     }
 
     private int create(int program, String name, int index) throws IOException {
-        // A veth peer without NAPI silently drops packets from native XDP, and the peer may be in another namespace.
+        // Use generic XDP on a veth interface by default. Its peer silently drops packets from native XDP unless it has
+        // NAPI enabled, and the peer cannot be checked if it is in another network namespace.
         boolean useGenericMode = !vethPeersReady && InterfaceDriver.of(name).equals("veth");
         int result = create(program, index, useGenericMode ? GENERIC : NATIVE);
         if (!useGenericMode && result < 0 && result != -LibC.EBUSY && result != -LibC.EPERM) {

@@ -65,7 +65,7 @@ final class BackendRows {
         return state(row) != FREE;
     }
 
-    /** The row updates for a new forwarding state. Packets see none of them before {@link #applyBeforeSwitch}. */
+    /** The row updates for a new forwarding state. None takes effect before {@link #applyBeforeSwitch}. */
     final class Change {
         private final Map<Long, Integer> next = new HashMap<>();
         private final List<Runnable> beforeSwitch = new ArrayList<>();
@@ -112,12 +112,15 @@ final class BackendRows {
             return row;
         }
 
-        /** Writes the rows of new and active backends. Call before packets see the new tables. */
+        /** Writes the rows of new and active backends. Call it before packet forwarding switches to the new tables. */
         void applyBeforeSwitch() {
             beforeSwitch.forEach(Runnable::run);
         }
 
-        /** Marks the rows of draining, down and removed backends. Call after packets see the new tables. */
+        /**
+         * Writes the new state into the rows of draining, down and removed backends. Call it after packet forwarding
+         * has switched to the new lookup tables.
+         */
         void applyAfterSwitch() {
             afterSwitch.forEach(Runnable::run);
             byOwner.forEach((owner, row) -> {

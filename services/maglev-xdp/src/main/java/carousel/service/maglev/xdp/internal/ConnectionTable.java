@@ -23,7 +23,10 @@ final class ConnectionTable {
 
     private static final int UNIT_SHIFT = 32;
 
-    /** How far an entry's timestamp may be ahead of the start of a sweep, in units of 2^32 ns. */
+    /**
+     * How much newer than the start of a sweep an entry's timestamp may be, in units of 2^32 ns. The XDP program keeps
+     * updating entries during the sweep.
+     */
     private static final int MAX_CLOCK_LEAD = 8;
 
     private final ByteBuffer connections;
@@ -33,8 +36,8 @@ final class ConnectionTable {
     }
 
     /**
-     * Removes expired entries and entries that refer to unused rows. Must run before an entry's age wraps around, which
-     * takes 37 minutes. Packets are not blocked.
+     * Removes the connections that have expired or whose backend is no longer in use. Must run at least every 37
+     * minutes, after which the entries' timestamps wrap around. Forwarding continues during the sweep.
      *
      * @param nanoTime the time on the XDP program's clock
      * @return the number of remaining flows
@@ -60,7 +63,9 @@ final class ConnectionTable {
         return age <= MAX_CLOCK_LEAD + LIFETIMES[(int) (connection >>> STATE_SHIFT) & STATE_MASK];
     }
 
-    /** Returns the number of live flows for each backend row. */
+    /**
+     * Returns the number of live flows of each backend, indexed by the backend's row in the BPF map {@code backends}.
+     */
     int[] count(long nanoTime) {
         int[] counts = new int[BackendRows.ROWS];
         int now = (int) (nanoTime >>> UNIT_SHIFT);

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Assigns each virtual address a row of {@code service_counters} by name. Rows persist across restarts, so the counters
- * continue.
+ * Assigns each virtual address, by its name, a row of the BPF map {@code service_counters}. The assignments survive a
+ * restart of the node, so the counters do not start again at 0.
  */
 final class CounterRows {
     static final int ROWS = 4096;
@@ -23,7 +23,7 @@ final class CounterRows {
     private final Reset reset;
     private final Map<Long, Integer> byOwner = new HashMap<>();
 
-    /** Reads the assignments that an earlier process left in {@code owners}, the map {@code counter_owners}. */
+    /** Reads the row assignments that an earlier process left in {@code owners}, the BPF map {@code counter_owners}. */
     CounterRows(ByteBuffer owners, Reset reset) {
         this.owners = owners;
         this.reset = reset;
@@ -35,7 +35,10 @@ final class CounterRows {
         }
     }
 
-    /** Returns the counter row of each virtual address. Rows of removed addresses are reused only if none is free. */
+    /**
+     * Returns the counter row of each virtual address. The row of a removed address is reassigned only when no
+     * unassigned row is left.
+     */
     Map<String, Integer> of(Set<String> names) throws IOException {
         if (names.size() > ROWS) {
             throw new PlaneFullException(names.size(), "virtual addresses", ROWS);

@@ -23,7 +23,7 @@ final class Digest {
         }
     }
 
-    /** Returns a 64-bit digest. It is never 0, which marks a row without an owner. */
+    /** Returns a 64-bit digest. It is never 0, because 0 marks an unused row in the BPF maps. */
     static long number(String... texts) {
         long number = of(texts).getLong();
         return number == 0 ? 1 : number;

@@ -83,8 +83,9 @@ final class EpochImage {
     }
 
     /**
-     * Sets the additional interfaces through which packets may leave. Index 0 stands for a missing interface. Packets
-     * for interfaces beyond the limit are left to the user-space data plane.
+     * Sets the additional network interfaces through which packets may leave. An interface index of 0 means that the
+     * interface does not exist. Packets for interfaces beyond {@code MAX_INTERFACES} are left to the user-space data
+     * plane.
      */
     void interfaces(int... indexes) {
         for (int i = 0; i < Math.min(indexes.length, MAX_INTERFACES); i++) {
@@ -114,7 +115,10 @@ final class EpochImage {
         image.putInt(row + SLOTS, pool.table().size());
     }
 
-    /** Adds a marker row that identifies the IP address as virtual for unmatched packets. Call after all services. */
+    /**
+     * Adds a row that marks the IP address as virtual, so that the XDP program recognises packets to it that match no
+     * service's protocol and port. Call after all services are added.
+     */
     void mark(VirtualAddress address) throws IOException {
         int row = allocateRow(address, 0, 0);
         if (image.getInt(row + POOL) == 0) {

@@ -22,7 +22,10 @@ final class KernelState implements AutoCloseable {
     /** The minimum number of lookup table slots: enough for several pools with tables of the default size. */
     private static final int MIN_SLOTS = 1 << 19;
 
-    /** Allocate this multiple of the needed slots, so that old and new lookup tables fit despite fragmentation. */
+    /**
+     * Lookup tables get this multiple of the slots they need, so that the old and new tables both fit during an update,
+     * despite fragmentation.
+     */
     private static final int SPARE_FACTOR = 3;
 
     private static final int MAX_SLOTS = 1 << 28;
@@ -206,7 +209,9 @@ final class KernelState implements AutoCloseable {
         return flows[row];
     }
 
-    /** Removes expired and orphaned connections, and returns the number that remain. */
+    /**
+     * Removes the connections that have expired or whose backend is no longer in use. Returns the number that remain.
+     */
     int sweep() {
         return connections.sweep(backends::isUsed, nanoTime.getAsLong());
     }

@@ -13,7 +13,7 @@ final class NextHops {
     private static final int MTU = 36;
     private static final int MACS = 40;
 
-    /** The interface on which the packets of a test run arrive. */
+    /** The index of the loopback interface, on which the packets of a BPF test run arrive. */
     private static final int LOOPBACK = 1;
 
     private static final int MTU_BYTES = 1500;

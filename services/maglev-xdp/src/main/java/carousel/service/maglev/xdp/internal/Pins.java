@@ -20,8 +20,9 @@ final class Pins {
     private Pins() {}
 
     /**
-     * Returns a plane's directory, named after its device and network namespace. It must be unique, because it is
-     * removed with all its contents and nodes in containers may share the file system.
+     * Returns the pin directory of a data plane, named after its device and network namespace. Nodes in different
+     * containers may share the BPF file system, and each removes its directory with all contents, so the name must be
+     * unique.
      */
     static Path directory(Path fileSystem, String device) {
         return fileSystem.resolve("carousel-" + device.replaceAll("[^A-Za-z0-9_-]", "_") + network());

@@ -31,7 +31,9 @@ final class SlotSpace {
         this.capacity = capacity;
     }
 
-    /** The allocations for a new state. Those of the current state stay reserved until {@link #commit}. */
+    /**
+     * The table allocations for a new forwarding state. The current state's space stays reserved until {@link #commit}.
+     */
     final class Change {
         private final Map<String, Placed> next = new HashMap<>();
 

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards packets in the kernel, on the configured network interfaces. If the settings are persistent, forwarding
- * continues after this process exits. The next process finds the pinned objects by their directory name and takes over
- * without interrupting traffic.
+ * Forwards packets in the kernel, on the configured network interfaces. With {@code maglev.persistent}, forwarding
+ * continues after this process exits. The next process finds the BPF objects in the directory where they are pinned,
+ * and takes over without interrupting traffic.
  */
 public final class XdpPlane implements DataPlane, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -93,7 +93,8 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
                 || before.connections() != wanted.connections()) {
             return false;
         }
-        links.attach(running.program().entry("maglev"), wanted.interfaces()); // may fail, so do it first
+        // Attaching may fail, so do it before the forwarding state changes.
+        links.attach(running.program().entry("maglev"), wanted.interfaces());
         try {
             if (!running.install(state)) {
                 return false;
@@ -176,10 +177,10 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     }
 
     /**
-     * Detaches the program and discards its state, including anything that an earlier process pinned.
+     * Detaches the XDP program and discards its state, including any BPF objects that an earlier process pinned.
      *
-     * @param next the directory that will be used from now on
-     * @param pinned the maps already pinned there for the next program; null if there are none
+     * @param next the directory in which BPF objects will be pinned from now on
+     * @param pinned the path of the maps that are already pinned there for the next program; null if there are none
      */
     private void detachAndUnpin(Path next, @Nullable Path pinned) throws IOException {
         Path before = settings == null ? next : pinDirectory(settings);

@@ -75,8 +75,8 @@ final class XdpProgram implements AutoCloseable {
     }
 
     /**
-     * Removes a pinned connection table of a different size, which the program cannot reuse. The Maglev tables still
-     * send nearly all flows to their previous backends.
+     * Removes the pinned connection table if its size is not {@code buckets}, because the program cannot reuse it.
+     * Losing its entries does little harm: consistent hashing still sends nearly all flows to their previous backends.
      */
     static void unpinIfResized(Path pins, int buckets) throws IOException {
         Path pin = pins.resolve(CONNECTIONS);

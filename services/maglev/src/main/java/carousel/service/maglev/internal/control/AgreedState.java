@@ -9,13 +9,13 @@ import java.util.TreeMap;
 /**
  * The state that the balancers in one partition have agreed on.
  *
- * @param epoch increases with each event applied
- * @param version the epoch of the last change of the keys; 1 if they were adopted from a file; 0 if there has been no
- *     quorum to adopt them
+ * @param epoch increases with each event that changes this state
+ * @param version the epoch in which the configuration keys last changed; 1 if they still come from a node's
+ *     configuration file; 0 if the balancers have not had the quorum to accept a file's keys yet
  * @param keys the configuration keys, without the prefix {@code maglev.}
  * @param steps the current step of each backend that is in slow start
- * @param dead the probes that a majority of the members finds dead, by {@link Probe#name}
- * @param nodes the nodes that run the service
+ * @param dead the health checks, by {@link Probe#name}, that fail on a majority of the balancers
+ * @param nodes the nodes that run a balancer
  */
 record AgreedState(
         long epoch,

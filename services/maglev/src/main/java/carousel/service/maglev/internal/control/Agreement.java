@@ -30,14 +30,16 @@ final class Agreement {
     static final int STEPS = 10;
 
     /**
-     * The epoch increment for a membership change. It exceeds the number of messages that one node can still receive
-     * while its ring breaks up, so the other nodes' later states always have a higher epoch than that node's.
+     * How much a membership change increases the epoch (the state's change counter). While a ring breaks up, one node
+     * may apply messages that the others miss. This value exceeds the number of such messages, so the others' next
+     * epoch is higher than that node's.
      */
     private static final long EPOCHS_PER_VIEW = 1000;
 
     /**
-     * Orders states by configuration version, then by whether they have valid keys, then by age. Age matters because a
-     * node that starts alone may be quorate too, and adopting its hash key would move all flows.
+     * Orders the balancers' states by configuration version, then by whether they have valid keys, then by age. The
+     * longer-running configuration wins, because adopting the hash key of a node that has just started alone would move
+     * all flows to other backends.
      */
     private static final Comparator<Map.Entry<GroupMember, State>> NEWEST = Comparator.comparingLong(
                     (Map.Entry<GroupMember, State> entry) -> entry.getValue().version())
@@ -59,7 +61,7 @@ final class Agreement {
     private final Listener listener;
     private AgreedState agreed;
 
-    /** When the current configuration, or the one that it was derived from by changes, first took effect. */
+    /** When the configuration first took effect. Changes to individual keys do not reset this time. */
     private long sinceNanos;
 
     /** The parsed agreed keys, or the last valid configuration if this release cannot parse them. */
@@ -70,7 +72,10 @@ final class Agreement {
     /** The balancers in the process group. Observers, such as clients that joined the group, are excluded. */
     private List<GroupMember> members = List.of();
 
-    /** The members that {@link #view} hashes. They include observing clients if a balancer runs release 0.2.0. */
+    /**
+     * The members that {@link #view} hashes: the balancers and, if any balancer runs release 0.2.0, also the clients
+     * that joined the group only to observe it.
+     */
     private List<GroupMember> viewMembers = List.of();
 
     private final HealthVotes votes = new HealthVotes();
@@ -116,12 +121,18 @@ final class Agreement {
         return states == null && !members.isEmpty();
     }
 
-    /** Returns whether this is the lowest balancer node, which proposes on behalf of all, such as slow start steps. */
+    /**
+     * Returns whether the node is the leader, which is the balancer with the lowest node id. The leader makes the
+     * proposals that are needed only once, such as slow start steps.
+     */
     boolean isLeader(int nodeId) {
         return votes.isFirst(nodeId);
     }
 
-    /** Proposes key changes; an empty value deletes its key. An empty map proposes the keys of the local file. */
+    /**
+     * Proposes configuration changes to the group. An empty value deletes its key. An empty map proposes to adopt the
+     * current keys unchanged.
+     */
     void propose(SortedMap<String, Optional<String>> changes) {
         group.accept(BalancerMessages.encode(new Change(view(), changes)));
     }
@@ -139,7 +150,10 @@ final class Agreement {
         group.accept(BalancerMessages.encode(new Steps(steps)));
     }
 
-    /** Ends the state exchange without waiting for members that sent no state. Returns false if it has ended. */
+    /**
+     * Asks the group to end the state exchange without waiting for the missing states. Returns false if no exchange is
+     * in progress.
+     */
     boolean settle() {
         boolean isWaiting = states != null;
         if (isWaiting) {
@@ -152,7 +166,8 @@ final class Agreement {
      * Applies a membership change of the process group.
      *
      * @param now the balancers in the group
-     * @param commonView the balancers, plus the observing clients if a balancer of release 0.2.0 counts them
+     * @param commonView the balancers and, if any of them runs release 0.2.0, also the clients that only observe the
+     *     group
      */
     void membershipChanged(List<GroupMember> now, List<GroupMember> commonView, boolean memberJoined) {
         members = List.copyOf(now);
@@ -221,7 +236,8 @@ final class Agreement {
             if (awaited.size() == viewMembers.size()) {
                 settle(awaited);
             } else if (awaited.size() == members.size()) {
-                // Balancers of 0.2.0 would also wait for observing clients. Settle ends the exchange on all nodes.
+                // All balancers have sent their state, but those of release 0.2.0 also wait for clients that only
+                // observe the group. The Settle message makes every balancer stop waiting.
                 group.accept(BalancerMessages.encode(new Settle(view())));
             }
         } else if (message.get() instanceof Health health) {
@@ -278,7 +294,10 @@ final class Agreement {
         }
     }
 
-    /** Applies a change, unless it was proposed to an earlier membership: quorum may have been lost since. */
+    /**
+     * Applies a proposed configuration change. Discards it if the membership has changed since the proposal, because
+     * quorum may have been lost in between.
+     */
     private void apply(Change change) {
         if (change.view() != view()) {
             listener.proposalDiscarded();

@@ -47,7 +47,10 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     /** The number of polls between two retries of a failed data plane. */
     private static final int POLLS_PER_RETRY = 10;
 
-    /** Limits a state exchange, because a member on a 0.2.0 node may be a client that never sends a state. */
+    /**
+     * How long a state exchange waits for all members. A member on a node of release 0.2.0 may be an ordinary client,
+     * which never sends its state.
+     */
     private static final long STATE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String HASH_KEY = "hash_key";
@@ -170,11 +173,12 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
             current.membershipChanged(balancers, change.commonView(), change.startsStateExchange());
             stateTimeout.start(STATE_TIMEOUT_NANOS);
         } else if (!change.all().joined().isEmpty() && !stateForObservers.isRunning()) {
-            stateForObservers.start(BATCH_DELAY_NANOS); // the delay limits the traffic that observers can cause
+            // delayed, so that clients that join often cannot flood the ring
+            stateForObservers.start(BATCH_DELAY_NANOS);
         }
     }
 
-    /** Sends a state message to clients that joined the group, which use it to discover the balancers. */
+    /** Sends the balancers' state to the clients that observe the group, so that they can discover the balancers. */
     private void sendStateToObservers() {
         Agreement current = agreement;
         CpgSession group = session;
@@ -250,7 +254,10 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
     }
 
-    /** Schedules a proposal. A running timer is not restarted, so frequent events cannot postpone it. */
+    /**
+     * Schedules a new proposal of the local configuration changes. A running timer is not restarted, so frequent calls
+     * cannot postpone the proposal.
+     */
     @Override
     public void proposalDiscarded() {
         if (!proposal.isRunning()) {

@@ -43,10 +43,10 @@ final class BalancerMessages {
     sealed interface Message {}
 
     /**
-     * A member's complete state, sent when members have joined.
+     * A balancer's complete state, which it sends whenever members have joined the process group.
      *
-     * @param view the hash of the membership that it was sent to
-     * @param ageMillis how long the keys have been in effect
+     * @param view a hash of the group's members at the time of sending
+     * @param ageMillis how long the configuration keys have been in effect
      * @param results the sender's health check results
      */
     record State(
@@ -60,16 +60,16 @@ final class BalancerMessages {
             implements Message {}
 
     /**
-     * A proposal to set or delete keys.
+     * A proposal to set or delete configuration keys.
      *
-     * @param view the hash of the membership that it was proposed to
+     * @param view a hash of the group's members at the time of the proposal
      */
     record Change(int view, SortedMap<String, Optional<String>> keys) implements Message {}
 
     /** The sender's changed health check results. */
     record Health(HealthResults results) implements Message {}
 
-    /** The next steps of backends in slow start. */
+    /** The next slow start step, by backend. Slow start raises a new backend's share of the traffic in steps. */
     record Steps(SortedMap<String, Integer> steps) implements Message {}
 
     /**

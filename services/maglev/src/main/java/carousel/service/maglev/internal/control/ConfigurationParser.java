@@ -162,7 +162,10 @@ final class ConfigurationParser {
         return tunnels;
     }
 
-    /** Requires a tunnel address for each backend's family, because a data plane would reject the whole state. */
+    /**
+     * Checks that every node with a tunnel address has one for each IP version that the backends use. Otherwise its
+     * data plane would reject the whole forwarding state.
+     */
     private static void checkTunnels(
             Collection<PoolSettings> pools, Map<Integer, Inet4Address> tunnels4, Map<Integer, Inet6Address> tunnels6)
             throws InvalidConfigurationException {

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the hash key that this node proposes to a cluster without one. The key must survive restarts, because
- * persistent data planes identify their flows by it.
+ * Stores the flow hash key that this node proposes if the cluster has none yet. The key must survive a restart of the
+ * node, because a data plane that keeps running meanwhile finds its flows by their hashes.
  */
 final class HashKeyFile {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -30,9 +30,9 @@ final class HashKeyFile {
     private @Nullable String stored;
 
     /**
-     * Reads the file, and so must not be called on the event loop.
+     * Reads the key file. This blocks, so do not call it on the event loop.
      *
-     * @param threads for writing, which the event loop does not wait for
+     * @param threads runs later writes of the file, so that they do not block the event loop
      */
     HashKeyFile(Path stateDirectory, Executor threads) {
         file = stateDirectory.resolve(NAME);

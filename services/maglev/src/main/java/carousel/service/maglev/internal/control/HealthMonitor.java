@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 final class HealthMonitor {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    /** Results within this time are reported together, because a pulled cable can take down thousands of backends. */
+    /**
+     * Health check results within this time are reported together, because one pulled cable can make thousands of
+     * backends fail at once.
+     */
     private static final long BATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final EventLoop loop;
@@ -55,13 +58,16 @@ final class HealthMonitor {
         boolean isDead;
         ProbeStatistics statistics = ProbeStatistics.NONE;
 
-        /** The number of consecutive results that contradict the current state. */
+        /** The number of consecutive check results that contradict the current health state (alive or dead). */
         private int contraryResults;
 
         private boolean isPending;
         private long startedNanos;
 
-        /** Creates a probe's state. If its settings have changed, {@code before} supplies its health and statistics. */
+        /**
+         * Creates the state of a probe. If the probe replaces one with different settings, it inherits the health and
+         * statistics of {@code before}.
+         */
         ProbeState(Probe probe, @Nullable ProbeState before) {
             this.probe = probe;
             if (before != null) {
@@ -83,7 +89,10 @@ final class HealthMonitor {
             }
         }
 
-        /** Records a check result. The first result takes effect immediately, without the rise and fall thresholds. */
+        /**
+         * Records a health check result. A probe's first result sets its health immediately. Later changes need as many
+         * consecutive results as the rise or fall threshold specifies.
+         */
         private void recordResult(boolean isAlive) {
             isPending = false;
             if (!equals(watches.get(probe.name()))) {
@@ -166,8 +175,9 @@ final class HealthMonitor {
     }
 
     /**
-     * Reports changed results. They stay marked as complete once they were, so that adding a backend does not
-     * invalidate this node's votes on the other backends.
+     * Reports the health check results if they have changed. Once every backend has been checked, all later results are
+     * marked as complete. Otherwise a newly added, unchecked backend would invalidate this node's results for the
+     * others.
      */
     private void report() {
         Set<String> dead = new HashSet<>();

@@ -30,12 +30,12 @@ final class HealthVotes {
         return results.keySet().stream().map(GroupMember::nodeId).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns whether the lowest-ordered balancer in the group runs on this node id. */
+    /** Returns whether this node id belongs to the first balancer in the group's member order. */
     boolean isFirst(int nodeId) {
         return !results.isEmpty() && results.firstKey().nodeId() == nodeId;
     }
 
-    /** Returns the health probes reported as dead by a majority of the balancers that have a result for them. */
+    /** Returns the names of the health checks that fail on a majority of the balancers that have a result for them. */
     Set<String> dead() {
         Map<String, Integer> counts = new HashMap<>();
         results.values().forEach(found -> found.dead().forEach(name -> counts.merge(name, 1, Integer::sum)));

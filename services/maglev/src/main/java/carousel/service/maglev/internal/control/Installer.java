@@ -220,8 +220,8 @@ public final class Installer {
     }
 
     /**
-     * Schedules the final task. Unless the planes are persistent, it withdraws the addresses, gives routers time to
-     * react, and then stops forwarding.
+     * Schedules the shutdown of forwarding: withdraws the routes of the virtual addresses, gives routers time to react,
+     * and then empties the data planes. Does nothing if the planes are configured to outlive the node (persistent).
      */
     public void stop() {
         execute(() -> {

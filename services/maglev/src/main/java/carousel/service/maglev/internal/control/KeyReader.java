@@ -15,7 +15,10 @@ final class KeyReader {
     private static final String PREFIX = "maglev.";
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
-    /** The valid cmap key names (services reference 5.1). Keys from other group members are not trusted. */
+    /**
+     * Matches valid cmap key names (services reference 5.1). Names must be checked, because keys can come from other
+     * members of the balancer's process group.
+     */
     private static final Pattern KEY =
             Pattern.compile("[a-zA-Z0-9._/:-]{1," + (Icmap.MAX_KEY_LENGTH - PREFIX.length()) + "}");
 

@@ -15,7 +15,9 @@ import java.util.regex.Pattern;
 final class MapKeys {
     static final String PREFIX = "maglev.";
 
-    /** The key of the route announcement program. It runs as root, so the key is never exchanged between nodes. */
+    /**
+     * The key that names the route announcement program. That program runs as root, so nodes never exchange this key.
+     */
     static final String HOOK = "hook";
 
     /**
@@ -98,7 +100,10 @@ final class MapKeys {
         map.setAll(values);
     }
 
-    /** Returns the cmap name of a replicated key. {@code last_resort} maps to {@code fallback} if cmap has that key. */
+    /**
+     * Returns the local cmap name of a replicated key. A pool's deprecated {@code last_resort} key maps to its {@code
+     * fallback} key if the latter exists in the local cmap.
+     */
     private String localKey(String key) {
         Matcher deprecated = REPLICATED_FALLBACK_KEY.matcher(key);
         if (deprecated.matches()) {

@@ -101,8 +101,8 @@ final class NetworkProber implements Prober, AutoCloseable {
     }
 
     /**
-     * Runs a step. If it fails, for example without a route or support for the address family, this node counts the
-     * check as failed. Other checks continue.
+     * Runs one step of a health check. If the step throws, for example because there is no route to the backend, only
+     * that check fails.
      */
     private static void runStep(HealthCheckAttempt attempt, Step step) {
         try {

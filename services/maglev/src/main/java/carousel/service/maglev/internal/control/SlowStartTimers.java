@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Signals when backends in slow start are due for their next step. The signal repeats until the step is agreed, because
- * the node that should propose it may have left. Use only on the event loop.
+ * Signals when a backend in slow start is due for its next weight increase (step). The signal repeats until the cluster
+ * has agreed on the step, because the node that should propose it may have left. Use only on the event loop.
  */
 final class SlowStartTimers {
     private static final long MIN_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -62,7 +62,7 @@ final class SlowStartTimers {
         due.accept(all);
     }
 
-    /** Adjusts the timers to the agreed steps. */
+    /** Starts and cancels timers to match the slow-start step that the cluster has agreed on for each backend. */
     void apply(AgreedState agreed, Configuration configuration) {
         timers.entrySet().removeIf(entry -> {
             boolean isObsolete = !Integer.valueOf(entry.getValue().step)

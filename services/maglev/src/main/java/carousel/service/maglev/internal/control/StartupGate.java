@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the agreed state to the data planes. Persistent planes keep forwarding while the node is down, possibly with a
- * newer state than the node's file. They are therefore left unchanged until there is quorum or a timeout expires. Use
- * only on the event loop.
+ * Passes the agreed state to the data planes, but holds it back at startup until there is quorum or a timeout expires.
+ * Persistent planes keep forwarding while the node is down, and their state may be newer than the node's configuration
+ * file. Use only on the event loop.
  */
 final class StartupGate {
     /** The status message shown while the node waits for quorum before it updates the data planes. */

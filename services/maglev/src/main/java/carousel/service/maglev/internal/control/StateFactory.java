@@ -181,7 +181,7 @@ final class StateFactory {
         backends.sort(Comparator.comparing(Backend::name));
         List<Integer> weights = Collections.nCopies(backends.size(), 1);
         List<String> names = backends.stream().map(Backend::name).toList();
-        // the space prevents a collision with a configured pool's name
+        // The table's name starts with a space, so that it cannot equal the name of a configured pool.
         return new Pool(
                 BALANCERS,
                 backends,

@@ -13,10 +13,16 @@ public final class Encapsulator {
     /** The space needed before a packet for the longest outer headers, including a fragment header. */
     static final int HEADROOM = 64;
 
-    /** The GRE recursion control value of fragments redirected to another balancer of this cluster. */
+    /**
+     * The value in the GRE header's recursion control field that marks IP fragments redirected to another balancer of
+     * this cluster.
+     */
     static final int REDIRECTED = 1;
 
-    /** The GRE recursion control value of packets sent to another cluster. Plain GRE receivers accept up to 3. */
+    /**
+     * The value in the GRE header's recursion control field that marks packets sent to another cluster. Ordinary GRE
+     * receivers accept values up to 3.
+     */
     public static final int FALLBACK = 2;
 
     private static final int TIME_TO_LIVE = 64;

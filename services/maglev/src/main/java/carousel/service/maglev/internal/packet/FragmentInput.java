@@ -59,7 +59,10 @@ final class FragmentInput {
     private final TargetRegistry targets;
     private final Map<Key, HeldDatagram> datagrams = new HashMap<>();
 
-    /** Ordered by expiry, because all datagrams in one queue have the same lifetime. */
+    /**
+     * The deadlines of datagrams that are waiting for their first fragment. All wait equally long, so the queue is
+     * ordered by expiry.
+     */
     private final Queue<Deadline> held = new ArrayDeque<>();
 
     private final Queue<Deadline> remembered = new ArrayDeque<>();

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A fragmented datagram: either its backend, or the fragments that are waiting for the first fragment. */
+/**
+ * The state of a fragmented datagram. Its fragments are queued here until the first fragment arrives and determines the
+ * backend.
+ */
 final class HeldDatagram {
     final long untilNanos;
     final VirtualService service;
@@ -15,7 +18,8 @@ final class HeldDatagram {
     final @Nullable Target target;
 
     /**
-     * The first fragment's flow hash, which later fragments cannot supply. Outer ports and flow labels derive from it.
+     * The flow hash of the first fragment. Later fragments lack the ports to compute it, but need it for the source
+     * port and flow label of their tunnel header.
      */
     long hash;
 

@@ -66,8 +66,8 @@ final class IcmpInput {
     }
 
     /**
-     * Returns whether an ICMP fragment is forwarded to a backend. Fragmented pings are, even if the balancer itself
-     * replies to unfragmented ones.
+     * Returns whether a fragment of an ICMP message is forwarded to a backend. Fragmented pings are forwarded even if
+     * the balancer answers unfragmented pings itself.
      */
     static boolean acceptsFragment(PacketContext packet, VirtualService service) {
         return service.address().echo() != Echo.DROP
@@ -139,7 +139,10 @@ final class IcmpInput {
         }
     }
 
-    /** Parses the flow of a quoted packet. Routers need to quote only eight bytes after its IP header. */
+    /**
+     * Parses the flow of the packet that an ICMP error quotes. The quote may end eight bytes after that packet's IP
+     * header.
+     */
     private static @Nullable DropReason readQuote(PacketContext packet, int at, boolean isV6) {
         ByteBuffer bytes = packet.bytes;
         Flow flow = packet.flow;

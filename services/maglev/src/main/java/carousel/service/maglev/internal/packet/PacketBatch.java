@@ -9,8 +9,8 @@ public final class PacketBatch {
     public static final int MAX_PACKET_BYTES = 65_535 + HeaderParser.V6_BYTES;
 
     /**
-     * Large enough for the CPU to prefetch many flows together, and small enough to delay the first packet by only a
-     * few microseconds.
+     * The maximum batch size. It is large enough for the CPU to prefetch the state of many flows together, and small
+     * enough to delay the first packet by only a few microseconds.
      */
     private static final int MAX_PACKETS = 32;
 

@@ -6,8 +6,8 @@ import carousel.service.maglev.internal.packet.ip.Protocol;
 import carousel.service.maglev.internal.packet.selection.ForwardingTables;
 
 /**
- * Classifies a packet by its headers and the tables. It modifies only the packet context, so it may run before earlier
- * packets are finished.
+ * Classifies a packet by its headers and the forwarding tables. It modifies only the packet's own context, so it may
+ * run while earlier packets are still being processed.
  */
 final class PacketClassifier {
     private PacketClassifier() {}

@@ -11,7 +11,10 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Sends the client configured as {@code maglev.tracer} a UDP datagram per packet that names the chosen backend. */
+/**
+ * Reports the backend chosen for each packet of the client named in {@code maglev.tracer}. Each report is a UDP
+ * datagram to that client.
+ */
 final class TraceReporter {
     private static final int MAX_REPORT_BYTES = 1280;
     private static final int UDP_BYTES = 8;

@@ -11,7 +11,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/** A data plane that forwards the packets of one capture into another, using the capture timestamps as its clock. */
+/**
+ * A data plane that reads packets from one pcap file and writes the forwarded packets to another. It uses the
+ * timestamps of the input as its clock.
+ */
 public final class CapturePlane implements DataPlane {
     private final Forwarder forwarder = new Forwarder();
     private long nowNanos;

@@ -14,7 +14,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data plane that takes packets from its caller and returns the results. It is the reference for all other planes.
+ * A data plane that takes packets from its caller and returns the results. All other data planes must behave like this
+ * reference implementation.
  */
 public final class MemoryPlane implements DataPlane {
     private final Forwarder forwarder = new Forwarder();

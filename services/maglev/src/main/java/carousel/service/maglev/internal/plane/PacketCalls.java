@@ -13,7 +13,10 @@ sealed interface PacketCalls {
     /** Writes a packet. Returns false if the kernel rejects it. */
     boolean write(long address, int length);
 
-    /** Returns the Netty implementation if its native library is available. With JNA a packet takes a sixth longer. */
+    /**
+     * Returns the Netty implementation if its native library is available. Otherwise returns the JNA implementation,
+     * which takes about a sixth longer per packet.
+     */
     static PacketCalls fastest(int descriptor) {
         return Epoll.isAvailable() ? new ByNetty(new FileDescriptor(descriptor)) : new ByJna(descriptor);
     }
@@ -43,7 +46,7 @@ sealed interface PacketCalls {
     record ByNetty(FileDescriptor descriptor) implements PacketCalls {
         @Override
         public int read(long address, int capacityBytes) throws IOException {
-            return Math.max(0, descriptor.readAddress(address, 0, capacityBytes)); // -1 means an empty packet
+            return Math.max(0, descriptor.readAddress(address, 0, capacityBytes)); // Netty returns -1 for an empty read
         }
 
         @Override

@@ -30,7 +30,7 @@ final class TunLoop {
 
     private final long address = Pointer.nativeValue(Native.getDirectBufferPointer(batch.bytes()));
 
-    /** An off-heap copy for the few packets that are built outside the batch. */
+    /** An off-heap buffer for writing the few packets that are not encapsulated in place in the batch. */
     private final ByteBuffer copy = ByteBuffer.allocateDirect(Forwarder.HEADROOM + PacketBatch.MAX_PACKET_BYTES);
 
     private final long copyAddress = Pointer.nativeValue(Native.getDirectBufferPointer(copy));
@@ -105,7 +105,7 @@ final class TunLoop {
         return !thread.isAlive();
     }
 
-    /** Sets whether the device remains after this event loop ends. */
+    /** Sets whether the TUN device continues to exist after this thread closes it. */
     void persist(boolean persistent) throws IOException {
         device.persist(persistent);
     }

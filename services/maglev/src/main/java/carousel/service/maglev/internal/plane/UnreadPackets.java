@@ -7,7 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the packets lost because the device was read too slowly. The kernel counts them as transmit errors and drops.
+ * Counts the packets that were lost because the node read its TUN device too slowly. The kernel reports them as
+ * transmit errors and drops of the device.
  */
 final class UnreadPackets {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -19,7 +20,7 @@ final class UnreadPackets {
 
     private UnreadPackets() {}
 
-    /** Returns the count since the device was created, or 0 if it is unavailable. */
+    /** Returns the number of packets lost since the device was created, or 0 if the counters cannot be read. */
     static long of(String device) {
         try {
             return Files.readAllLines(DEVICES).stream()

@@ -1,15 +1,22 @@
 package carousel.service.maglev.internal.table;
 
 /**
- * Tracks a table's unassigned slots and finds the first one in a backend's permutation. The table size must be prime.
+ * Tracks the unassigned slots of a Maglev lookup table, and finds the first one in a backend's order of preference (its
+ * permutation). The table size must be prime.
  */
 final class FreeSlots {
     private static final byte TAKEN = -1;
 
-    /** One byte per slot, a quarter of the table's size, so that the search stays in the CPU caches. */
+    /**
+     * Marks the taken slots. With one byte per slot it is a quarter of the lookup table's size, so that the search for
+     * a free slot stays in the CPU caches.
+     */
     private final byte[] marks;
 
-    /** The last few free slots, listed explicitly because probing for them would take half of the build's steps. */
+    /**
+     * Lists the free slots once only a few remain. Finding these by probing would take half of all the steps needed to
+     * build the table.
+     */
     private final int[] last;
 
     private int count;
@@ -24,7 +31,10 @@ final class FreeSlots {
         return count;
     }
 
-    /** Takes the first free slot of {@code from}, {@code from + skip} and so on. This sequence visits every slot. */
+    /**
+     * Takes the first free slot in the sequence {@code from}, {@code from + skip} and so on, modulo the table size.
+     * This sequence visits every slot.
+     */
     int take(int from, int skip) {
         if (count <= last.length) {
             return takeNearest(from, skip);
@@ -37,7 +47,10 @@ final class FreeSlots {
         return slot;
     }
 
-    /** Returns the first free slot of the sequence. Probes two slots per iteration, which the CPU can overlap. */
+    /**
+     * Returns the first free slot in the sequence {@code from}, {@code from + skip} and so on. Each iteration probes
+     * two slots, so that the CPU can read them in parallel.
+     */
     private static int walk(byte[] marks, int from, int skip) {
         int size = marks.length;
         int twice = wrapped(skip + skip - size, size) - size;
@@ -50,7 +63,10 @@ final class FreeSlots {
         return first + ((second - first) & marks[first]); // branch-free: isTaken(first) ? second : first
     }
 
-    /** Adds the size to a negative index. Avoids a branch, which would be unpredictable. */
+    /**
+     * Wraps a negative slot index around by adding the table size. Uses no branch, because the CPU could not predict
+     * it.
+     */
     private static int wrapped(int slot, int size) {
         return slot + ((slot >> 31) & size);
     }
@@ -63,7 +79,10 @@ final class FreeSlots {
         }
     }
 
-    /** Takes the free slot that the sequence reaches first, by computing the number of steps to each. */
+    /**
+     * Takes the first free slot in the sequence {@code from}, {@code from + skip} and so on. Instead of probing, it
+     * computes the number of steps to each remaining free slot.
+     */
     private int takeNearest(int from, int skip) {
         int size = marks.length;
         long stepsForOne = inverse(skip, size);

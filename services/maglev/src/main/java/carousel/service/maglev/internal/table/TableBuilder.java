@@ -5,7 +5,10 @@ import java.util.List;
 
 /** The state of a lookup table while the backends take turns to fill it. */
 final class TableBuilder {
-    /** Kept small, so that the method is called often and the JIT compiles it early while the first table is built. */
+    /**
+     * The number of slots that one call of {@link #fillNextSlots} fills. It is small, so that the method is called
+     * often and the JIT compiles it early while the first table is built.
+     */
     private static final int TURNS_PER_CALL = 16;
 
     private final int[] weights;
@@ -14,7 +17,7 @@ final class TableBuilder {
     /** Each backend's current position in its permutation. */
     private final int[] next;
 
-    /** Each backend's step size. */
+    /** For each backend, the distance between consecutive slots in its permutation of the table. */
     private final int[] skip;
 
     /** For each backend, the value that {@code round * weight} must reach before it claims another slot. */

@@ -97,7 +97,10 @@ final class GuardManager {
         return present.process();
     }
 
-    /** Forgets the guard and cancels its exit callback, so that the Process object does not retain this bundle. */
+    /**
+     * Forgets the guard process and cancels its exit callback. Otherwise the callback would keep this bundle's classes
+     * in memory for as long as the process runs.
+     */
     private void detach() {
         guard = null;
         CompletableFuture<Process> exit = exitFuture;

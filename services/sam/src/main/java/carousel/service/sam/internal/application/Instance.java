@@ -185,9 +185,9 @@ public final class Instance {
     }
 
     /**
-     * Returns whether the process stopped cleanly after its warning signal, so that no failure is reported to the
-     * watchdog. As in libsam, a heartbeat application must have called {@code sam_stop}. Any other must have exited
-     * with status 0 after a loss of quorum.
+     * Returns whether the process stopped cleanly after its warning signal, in which case no failure is reported to the
+     * watchdog. As in libsam, an application that sends heartbeats must have called {@code sam_stop}. Any other
+     * application must have been stopped for loss of quorum and have exited with status 0.
      */
     boolean hasStoppedCleanlyWhenWarned() {
         return settings.health() instanceof Health.Heartbeat

@@ -2,7 +2,7 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.sam.RestartRules;
 
-/** Counts consecutive instance failures and computes the restart delay. */
+/** Counts the consecutive failures of an application and computes its restart delay. */
 final class RestartBackoff {
     private final RestartRules rules;
     private int count;

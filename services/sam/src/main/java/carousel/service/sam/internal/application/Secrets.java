@@ -27,7 +27,7 @@ final class Secrets {
                         URL_PASSWORD.matcher(text).results(),
                         SECRET_OPTION.matcher(text).results()))
                 .map(match -> match.group(1));
-        // The longest value goes first, because it may contain a shorter one.
+        // Mask the longest value first, because it may contain a shorter one.
         List<String> values = Stream.concat(application.environment().values().stream(), passwords)
                 .flatMap(String::lines)
                 .filter(value -> value.length() >= MIN_SECRET_LENGTH)

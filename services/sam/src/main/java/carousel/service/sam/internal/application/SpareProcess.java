@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the process for an application's next instance. With a spare, the process is started in advance and begins
- * its work when it reads a line from standard input. Use only on the supervisor's event loop.
+ * Provides the process for the next start of an application. With {@code spare: yes}, that process is started in
+ * advance and begins its work when it reads a line from standard input. Use only on the supervisor's event loop.
  */
 final class SpareProcess {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");

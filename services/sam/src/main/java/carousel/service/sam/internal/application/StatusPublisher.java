@@ -22,12 +22,15 @@ final class StatusPublisher {
         return state;
     }
 
-    /** Returns the pid in the names of the keys, or 0 if no keys are published. */
+    /** Returns the PID in the cmap keys {@code resources.process.PID.*}, or 0 if no keys are published. */
     long publishedPid() {
         return keys == null ? 0 : keys.pid();
     }
 
-    /** Publishes the cmap keys before an instance starts. They are named after the pid of its {@code Guard}. */
+    /**
+     * Publishes the cmap keys {@code resources.process.PID.*} before the application starts. PID is that of the {@code
+     * Guard} process, which runs next to the application.
+     */
     void registered(long guardId) {
         if (keys != null) {
             keys.registered(guardId, loop.nanoTime());

@@ -193,7 +193,7 @@ public final class SupervisedApplication implements Instance.Owner {
                 Futures.logFailureAtDebug(
                         terminate(after, settings.stopTimeoutMillis()), LOG, "Stopping " + settings.name());
             }
-        } else if (process != null) { // its guard process died while the supervisor was being replaced
+        } else if (process != null) { // the application's guard process died while the supervisor was being replaced
             context.host().killLeftovers(settings.name(), 0);
             if (after == null) {
                 relaunch();
@@ -237,7 +237,7 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     private void guardLost() {
-        spare.kill(); // the next guard process would not know this pre-started process
+        spare.kill(); // kill the pre-started spare process, because the next guard process would not watch it
         Instance present = instance;
         if (present != null) {
             LOG.warn(

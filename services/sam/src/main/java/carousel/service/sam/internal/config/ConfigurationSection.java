@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Parses the {@code sam} section. Its applications are numbered in file order, like nodes. */
+/**
+ * Parses the {@code sam} section of corosync.conf. The keys of its applications are numbered in file order: {@code
+ * sam.application.0.*} and so on.
+ */
 public final class ConfigurationSection {
     private static final String PREFIX = "sam.application.";
 

@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Controls the small process ({@code guard.sh}) that runs next to each application. The guard sends signals and
- * terminates the application if the node dies. Its pid names the keys {@code resources.process.PID} across restarts.
+ * Controls the guard, a small process ({@code guard.sh}) that runs next to each supervised application. The guard sends
+ * signals to the application, and terminates it if the node dies. The guard outlives restarts of the application, so
+ * its pid is used in the cmap keys {@code resources.process.PID}.
  */
 public record Guard(Process process) {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
@@ -22,12 +23,12 @@ public record Guard(Process process) {
         write(signal + " " + instance.pid());
     }
 
-    /** Makes the guard responsible for a new instance. */
+    /** Passes the guard a newly started application process, which the guard must terminate if the node dies. */
     public void guard(Process instance) {
         write("group " + instance.pid());
     }
 
-    /** Kills the processes that remain in the group of an instance that has exited. */
+    /** Kills the processes that remain in the process group of an application process that has exited. */
     public void instanceExited(Process instance) {
         write("left " + instance.pid());
     }

@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The supervisor's access to processes and their output. Use only on the supervisor's event loop. Error reasons have no
- * final period.
+ * Lets the supervisor start and kill processes and read their output. Use only on the supervisor's event loop. The
+ * error texts of these methods do not end with a period.
  */
 public interface Host {
     /** Returns why the application cannot be started on this host, or null if it can. */
@@ -16,18 +16,18 @@ public interface Host {
     String problem(Application application);
 
     /**
-     * Starts an instance in its own process group. If the application has a spare, the instance waits for a line on its
-     * standard input.
+     * Starts an application in its own process group. If the application is configured with {@code spare: yes}, the new
+     * process waits for a line on its standard input before it begins its work.
      *
-     * @param guardId the pid of the guard, which terminates any processes that the instance starts
-     * @throws IOException with the reason if the instance cannot be started
+     * @param guardId the pid of the application's guard process, which also terminates any child processes
+     * @throws IOException with the reason if the application cannot be started
      */
     Process start(Application application, int instance, long guardId) throws IOException;
 
-    /** Starts the application's guard process, which kills it if the node dies and is controlled by {@link Guard}. */
+    /** Starts a guard process, which kills the application if the node dies. {@link Guard} controls that process. */
     Process startGuard(String name) throws IOException;
 
-    /** Marks the position in the application's output at which a new instance begins. */
+    /** Marks the position in the application's output file at which the output of its next run begins. */
     void beginOutput(String name);
 
     /**
@@ -39,14 +39,14 @@ public interface Host {
     int killLeftovers(String name, long spareId);
 
     /**
-     * Kills processes left by an earlier node that was killed together with its guards, except those of the named
-     * applications.
+     * Kills the application processes that survived when an earlier node process and its guard processes were killed.
+     * The processes of the applications in {@code names} keep running.
      */
     void killOrphans(Set<String> names);
 
     /** Limits the size of the application's output file. */
     void trimOutput(String name);
 
-    /** Returns the last lines of output of the latest instance. */
+    /** Returns the last lines of output of the application's most recent run. */
     List<String> lastLines(String name);
 }

@@ -48,7 +48,10 @@ public final class LocalHost implements Host {
 
     private final Path directory;
 
-    /** Identifies the directory by device and inode, because a node in a container may have the same path and pids. */
+    /**
+     * The directory's device and inode, which make this node's process marks unique on the machine. The path would not
+     * do: a node in a container may use the same path and process ids.
+     */
     private final String directoryId;
 
     private final Path java;
@@ -102,7 +105,9 @@ public final class LocalHost implements Host {
         return arguments;
     }
 
-    /** Returns the prefix of {@link #GUARD_VARIABLE} for an application. The guard's pid completes the value. */
+    /**
+     * Returns the value of {@link #GUARD_VARIABLE} for an application, without its last part, the guard's process id.
+     */
     private String mark(String name) {
         return directoryId + name + "/";
     }
@@ -132,7 +137,10 @@ public final class LocalHost implements Host {
                 : problem;
     }
 
-    /** Returns whether the encoding covers the command and environment. Java would silently substitute "?". */
+    /**
+     * Returns whether the application's command and environment can be represented in the encoding. If not, Java would
+     * silently replace characters with "?".
+     */
     public static boolean isEncodable(Application application, Charset encoding) {
         List<String> strings = new ArrayList<>(application.command());
         strings.addAll(application.environment().keySet());
@@ -236,7 +244,7 @@ public final class LocalHost implements Host {
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment()
                 .keySet()
-                // The node inherits these variables if it is itself a supervised application.
+                // Remove the values that the node has inherited if it is itself a supervised application.
                 .removeAll(Set.of(DIRECTORY_VARIABLE, GUARD_VARIABLE));
         return builder.start();
     }

@@ -55,7 +55,8 @@ public record OutputFile(Path path) {
     }
 
     /**
-     * Rotates the file if it is too large. The application writes in append mode, so it continues at the start.
+     * Rotates the file if it is too large, by copying its tail and truncating it. The application writes in append
+     * mode, so its next output goes to the start of the emptied file.
      *
      * @return whether the file was truncated
      */

@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 /** Runs health checks for applications that do not talk to the supervisor. */
 public interface Probes {
     /**
-     * Runs a check. The future completes on any thread, with true if the application is healthy.
+     * Runs a health check. The future completes on any thread, with true if the application is healthy.
      *
-     * @param guardId the pid of the guard, which also terminates the check's process
+     * @param guardId the pid of the application's {@link Guard}, which also terminates the process that runs the check
      */
     CompletableFuture<Boolean> check(Application application, long guardId);
 }

@@ -5,7 +5,7 @@ import java.io.IOException;
 /** Matches incoming connections to supervised applications. */
 public interface ChildAcceptor {
     /**
-     * Returns the listener for an instance that has identified itself.
+     * Returns the listener for the connection of an application's process, which has sent its name and instance number.
      *
      * @throws IOException if there is no such instance
      */

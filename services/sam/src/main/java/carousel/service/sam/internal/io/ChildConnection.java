@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 final class ChildConnection implements Child {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** With more unsent frames the connection is closed. A working application never has more than a few queued. */
+    /**
+     * The connection is closed if more frames than this are waiting to be sent. A working application never has more
+     * than a few waiting.
+     */
     private static final int MAX_UNSENT_FRAMES = 1000;
 
     private final SocketChannel channel;

@@ -98,7 +98,10 @@ public final class SupervisorLoop implements EventLoop {
         }
     }
 
-    /** Queues a task. Returns false instead of throwing once closed, because late events are normal at shutdown. */
+    /**
+     * Queues a task. Returns false if the event loop is closed. That is not an error, because events can still arrive
+     * during shutdown.
+     */
     @Override
     public boolean tryExecute(Runnable task) {
         synchronized (tasks) {
@@ -160,7 +163,8 @@ public final class SupervisorLoop implements EventLoop {
                     next.cancel();
                     run(next.task);
                     if (selector.isOpen()) {
-                        // Read the heartbeats that arrived during a slow timer task, before the next timeout fires.
+                        // Read the applications' heartbeats before running the next timer. Otherwise a slow timer task
+                        // could cause a false heartbeat timeout.
                         selector.selectNow(this::ready);
                     }
                 }

@@ -40,7 +40,10 @@ sealed interface AddressRule {
     record IpRange(BigInteger first, int bytes, int defaultCount, int maxCount) implements AddressRule {
         private static final Pattern FORM = Pattern.compile("([^/]+)(?:/(\\d{1,3}))?");
 
-        /** A larger network would have more hosts than there are node ids. */
+        /**
+         * The maximum number of host bits in a network address. A larger network has more hosts than there are node
+         * ids.
+         */
         private static final int MAX_HOST_BITS = 16;
 
         private static @Nullable IpRange of(String text) {

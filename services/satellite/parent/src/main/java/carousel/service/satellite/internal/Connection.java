@@ -44,11 +44,12 @@ final class Connection implements LinkChannel.Listener {
     /** The number of one-second polls after which an incomplete connection setup is abandoned. */
     private static final int MAX_SETUP_POLLS = 10;
 
-    /** The maximum number of joins that a satellite may send during setup. */
+    /** The maximum number of group join messages that a satellite may send while its connection is set up. */
     private static final int MAX_JOINS = 100_000;
 
     /**
-     * The maximum size of one join message. It bounds memory, because joins are validated only when all have arrived.
+     * The maximum size of one group join message. This limits memory use, because a satellite's join messages are
+     * buffered and validated only when all of them have arrived.
      */
     private static final int MAX_JOIN_BYTES = 256;
 
@@ -59,7 +60,7 @@ final class Connection implements LinkChannel.Listener {
         STANDING_BY,
         /** The parent's greeting has been sent. */
         GREETING,
-        /** The satellite is sending the joins of its processes. */
+        /** The satellite is sending a group join message for each group membership of its processes. */
         RECEIVING_JOINS,
         /** The satellite has been admitted. */
         MEMBER,
@@ -107,7 +108,7 @@ final class Connection implements LinkChannel.Listener {
         return satellite;
     }
 
-    /** Returns whether the connection is still needed. Thread-safe. */
+    /** Returns true until the connection is closed. Thread-safe. */
     boolean isWanted() {
         return state != State.CLOSED;
     }

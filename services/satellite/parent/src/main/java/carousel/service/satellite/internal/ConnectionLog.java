@@ -20,7 +20,7 @@ final class ConnectionLog {
     /** Connection failures cause a warning only after this time, because a satellite may still be starting. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Failures that are further apart belong to different outages. */
+    /** If two failed connection attempts are further apart than this, they count as separate outages. */
     private static final long MAX_FAILURE_GAP_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /** The failed attempts to connect to one satellite. */
@@ -90,7 +90,7 @@ final class ConnectionLog {
         outages.remove(satellite.nodeId());
     }
 
-    /** Forgets earlier warnings, so that the log shows what a reload has not fixed. */
+    /** Forgets which warnings were logged, so that problems that persist after a reload are logged again. */
     void reset() {
         outages.clear();
         lastExpiryWarning = null;

@@ -43,10 +43,10 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
     /** The poll interval, which is also the maximum delay between two attempts to connect to a satellite. */
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The number of failed attempts after which another parent may try. */
+    /** The number of failed attempts to connect to a satellite after which another parent may try. */
     private static final int MAX_FAILED_ATTEMPTS = 3;
 
-    /** Each connection needs a TLS handshake. Hundreds of concurrent handshakes would all time out. */
+    /** Limits concurrent connection attempts, because hundreds of TLS handshakes at once would all time out. */
     private static final int MAX_CONCURRENT_CONNECTS = 32;
 
     /** If this many satellites join between two polls, new standby connections are postponed. */
@@ -158,7 +158,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         if (closed || !roster.isComplete() || !roster.isParent(node.nodeId())) {
             return;
         }
-        if (isSpreadWanted) { // every satellite is now assigned, whether or not it is connected yet
+        if (isSpreadWanted) { // rebalance only now that every satellite is assigned to a parent
             isSpreadWanted = false;
             roster.spread().forEach(this::release);
         }
@@ -305,7 +305,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
 
     @Override
     public SatelliteRequestHandler requestHandler(Connection connection) {
-        // A change of the credentials closes every connection, so this one was made with the current ones.
+        // The connection uses the current credentials, because changing them closes all connections.
         SatelliteRights rights = new SatelliteRights(connection.satellite(), dialler.usesClusterKey());
         return new SatelliteRequestHandler(node.loop(), services, rights, connection::send);
     }
@@ -315,7 +315,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         int id = connection.satellite().nodeId();
         standbys.lost(connection);
         if (!wasMember && connection.hasAuthenticationFailed()) {
-            log.authenticationFailed(connection.satellite(), reason); // also for a standby connection
+            log.authenticationFailed(connection.satellite(), reason); // logged even for a standby connection
         }
         if (!connections.remove(id, connection) || closed) {
             return;

@@ -26,19 +26,22 @@ final class FanOut implements RelayListener {
     private static final int MAX_FLUSHES_PER_ITERATION = 48;
 
     /**
-     * The delay before the next flush, per flushed satellite beyond the first. Without it, flushing a trickle of
-     * messages to many satellites would use a whole CPU.
+     * After a flush, the next one is delayed by this time for each flushed satellite except the first. Without the
+     * delay, sending a trickle of messages to many satellites would use a whole CPU.
      */
     private static final long FLUSH_NANOS = 85_000;
 
-    /** Consecutive frames for the same satellites, with the connections that they had when the batch began. */
+    /**
+     * Consecutive frames that go to the same satellites. {@code receivers} are the connections of these satellites when
+     * the batch began.
+     */
     private record Batch(List<Integer> satellites, List<Connection> receivers, ByteBuf frames) {
         boolean isFull() {
             return frames.readableBytes() >= LinkChannel.RECORD_BYTES;
         }
 
         boolean isFor(List<Integer> others) {
-            return satellites.equals(others); // usually the same instance, which is fast
+            return satellites.equals(others); // This is fast, because both lists are usually the same instance.
         }
     }
 
@@ -58,7 +61,7 @@ final class FanOut implements RelayListener {
 
     @Override
     public void ringChanging(List<Integer> satellites, List<Integer> transitional, List<Integer> members, RingId ring) {
-        writeBatch(); // end the batch, whose receivers do not include newly connected satellites
+        writeBatch(); // Start a new batch, because the current one would not reach satellites that have just connected.
         enqueue(satellites, new Frame.Ring(transitional, members, ring));
     }
 

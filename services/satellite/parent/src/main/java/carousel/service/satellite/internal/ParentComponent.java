@@ -69,7 +69,8 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
         this.loop = loop;
         service = new SatelliteService(cpg, relay, this, NettyDialler::of);
         registration = bundle.registerService(ClusterService.class, service, null);
-        // Register by hand: as a declared service, it would create a dependency cycle with the cfg component.
+        // Register AddressSource by hand. Declaring it in @Component would create a dependency cycle with the cfg
+        // component.
         addressRegistration = bundle.registerService(AddressSource.class, new SatelliteAddresses(loop, service), null);
     }
 

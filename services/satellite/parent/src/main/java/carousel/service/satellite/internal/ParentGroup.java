@@ -90,7 +90,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
         }
     }
 
-    /** Sends this node's complete state. Call this after any change that no other message reports. */
+    /** Sends this node's complete state to all parents. Call it after a change that has no message type of its own. */
     void sendState() {
         send(RosterMessage.of(Kind.STATE, owner.isDraining() ? 1 : 0, owner.held()));
     }
@@ -130,7 +130,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
             case UNABLE -> satellite -> roster.markUnable(parent, satellite);
             case STATE, MOVE, DRAIN, RESUME, SPREAD -> satellite -> {};
         };
-        if (roster.isKnown(parent)) { // otherwise skip it: the parent's coming STATE message covers it
+        if (roster.isKnown(parent)) { // an unknown parent will include this in its STATE message
             message.satellites().forEach(each);
         }
         switch (message.kind()) {

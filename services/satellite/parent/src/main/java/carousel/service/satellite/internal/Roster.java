@@ -28,11 +28,11 @@ final class Roster {
 
     private final Set<Integer> draining = new HashSet<>();
     /**
-     * The parents that claim each satellite, latest last. A stale message from one parent must not undo another's
-     * claim.
+     * The parents that report a connection to each satellite, the latest last. All are kept, so that a late message
+     * from one parent cannot undo another parent's report.
      */
     private final Map<Integer, List<Integer>> claims = new HashMap<>();
-    /** The parent with the latest claim, by satellite. */
+    /** Each satellite's current parent: the one that most recently reported a connection to it. */
     private final TreeMap<Integer, Integer> holders = new TreeMap<>();
     /**
      * The parent that is to connect to each unassigned satellite. Cleared whenever a parent reports its state, so that
@@ -73,7 +73,7 @@ final class Roster {
      */
     void parents(Collection<Integer> present, boolean hasNewParent) {
         if (!parents.equals(new TreeSet<>(present))) {
-            unable.clear(); // the network may have changed
+            unable.clear(); // forget failed attempts, because the network may have changed
         }
         parents.clear();
         parents.addAll(present);
@@ -108,7 +108,7 @@ final class Roster {
         drain(parent, isDraining);
     }
 
-    /** Sets whether a parent is draining. A draining parent is assigned no satellites. */
+    /** Sets whether a parent is draining, that is, handing over its satellites and accepting no new ones. */
     void drain(int parent, boolean isDraining) {
         if (isDraining) {
             draining.add(parent);
@@ -242,8 +242,9 @@ final class Roster {
     }
 
     /**
-     * Returns the standby parent: the non-draining parent with the highest weight, other than the current parent; 0 if
-     * there is none. It does not change when any other parent leaves.
+     * Returns the parent that keeps a standby connection to the satellite, or 0 if there is none. Of the other parents
+     * that accept satellites, it is the one with the highest rendezvous hash, so the choice is stable when a third
+     * parent leaves.
      */
     private int standby(Satellite satellite) {
         int holder = holder(satellite.nodeId());
@@ -293,8 +294,8 @@ final class Roster {
     }
 
     /**
-     * Returns the fewest moves, as the new parent by satellite, that bring the parents' loads within one of each other.
-     * Satellites with preferred parents are not moved.
+     * Returns the fewest moves that even out the parents' numbers of satellites, to a difference of at most one. The
+     * result maps each satellite to move to its new parent. Satellites with preferred parents are not moved.
      */
     SortedMap<Integer, Integer> spread() {
         List<Integer> eligible =

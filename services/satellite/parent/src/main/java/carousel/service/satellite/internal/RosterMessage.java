@@ -21,11 +21,13 @@ record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
         RELEASED(2),
         /** The sender cannot reach these satellites. */
         UNABLE(3),
-        /** Asks the current parents of these satellites to hand them to the parent in the argument. */
+        /**
+         * Asks the current parents of these satellites to hand them to the parent whose node id is {@code argument}.
+         */
         MOVE(4),
-        /** Asks the parent in the argument to hand over its satellites and accept no more. */
+        /** Asks the parent whose node id is {@code argument} to hand over its satellites and accept no more. */
         DRAIN(5),
-        /** Lets the parent in the argument accept satellites again. */
+        /** Lets the parent whose node id is {@code argument} accept satellites again. */
         RESUME(6),
         /** Asks all parents to even out their numbers of satellites. */
         SPREAD(7);

@@ -150,7 +150,7 @@ final class SatelliteRequestHandler {
     private CompletableFuture<? extends Result> votes(Call call) {
         Votequorum present = services.votequorum();
         if (present == null) {
-            // Not NOT_EXIST: with that status, corosync-quorumtool would print uninitialised numbers.
+            // Use NOT_SUPPORTED, because NOT_EXIST would make corosync-quorumtool print uninitialised numbers.
             throw new CorosyncException(CorosyncStatus.NOT_SUPPORTED, NO_SERVICE);
         }
         return call instanceof Call.Votes query

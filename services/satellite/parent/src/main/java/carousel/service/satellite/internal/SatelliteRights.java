@@ -107,7 +107,7 @@ final class SatelliteRights {
         }
     }
 
-    /** Returns whether the satellite may see a key of either map. */
+    /** Returns whether the satellite may read a key of the configuration map or the statistics map. */
     boolean mayRead(String key) {
         return readable.includes(key) && !isWithheld(key);
     }

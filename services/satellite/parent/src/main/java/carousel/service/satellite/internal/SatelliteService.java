@@ -28,7 +28,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
     private final Dialler.Factory diallerFactory;
 
     private @Nullable ServiceContext node;
-    /** Null while the node is not a parent. */
+    /** The connections to satellites, or null while this node is not a parent. */
     private @Nullable Connections connections;
 
     private List<Integer> members = List.of();
@@ -41,7 +41,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
         this.diallerFactory = diallerFactory;
     }
 
-    /** Null while the node is not a parent. */
+    /** Returns the connections to satellites, or null while this node is not a parent. */
     @Nullable
     Connections connections() {
         return connections;
@@ -120,7 +120,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
         }
     }
 
-    /** Applies a reloaded configuration. Run-time key changes are ignored, because none affects satellites. */
+    /** Applies a reloaded corosync.conf. Changes to cmap keys are not handled, because none affects satellites. */
     @Override
     public void configurationReread(ReloadPlan change) {
         ServiceContext present = node;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * handshakes take seconds, so they are done in advance. Use it on the event loop only.
  */
 final class Standbys {
-    /** The maximum number of concurrent handshakes, and so of handshakes started by one poll. */
+    /** The maximum number of handshakes that may be in progress at the same time. */
     private static final int MAX_CONCURRENT_CONNECTS = 16;
 
     /** The number of polls to wait before reconnecting to a satellite whose connection ended. */

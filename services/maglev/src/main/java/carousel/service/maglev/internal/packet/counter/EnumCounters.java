@@ -20,7 +20,8 @@ final class EnumCounters<E extends Enum<E>> {
     }
 
     /**
-     * Adds to a counter non-atomically. There is only one writer, which publishes by releasing the forwarder's lock.
+     * Adds to a counter non-atomically. This is safe because only one thread writes; other threads see the new value
+     * once that thread releases the packet forwarder's lock.
      */
     public void add(E what, long number) {
         counts[what.ordinal()] += number;

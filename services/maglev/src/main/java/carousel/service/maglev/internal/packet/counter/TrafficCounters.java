@@ -3,8 +3,8 @@ package carousel.service.maglev.internal.packet.counter;
 import java.util.Map;
 
 /**
- * Packet and byte counters, separate from {@link EnumCounters} because every packet updates them. One thread writes, and
- * releasing its lock publishes the values. Any thread may read.
+ * Packet and byte counters. They are plain fields, unlike {@link EnumCounters}, because every packet updates them. One
+ * thread writes them, and other threads see the values after it has released its lock.
  */
 public final class TrafficCounters {
     private long packets;

@@ -1,7 +1,8 @@
 package carousel.service.maglev.internal.packet.ip;
 
 /**
- * A packet's addresses, protocol and ports. Reused for each packet. An IPv4 address is the lower half of the low word.
+ * A packet's addresses, protocol and ports. One instance is reused for all packets. Each address is stored in two
+ * longs; an IPv4 address occupies the lower 32 bits of the "low" one.
  */
 public final class Flow {
     public boolean isV6;

@@ -4,8 +4,8 @@ import carousel.api.maglev.HashKey;
 import carousel.api.maglev.VirtualAddress.FlowKey;
 
 /**
- * Computes SipHash-2-4 over a flow's fields in wire order. Different field selections have different lengths, and the
- * length is hashed too. Not thread-safe.
+ * Computes SipHash-2-4 over the selected fields of a flow, in wire order. The input length is part of the hash, so
+ * different selections of fields give unrelated hashes. Not thread-safe.
  */
 public final class FlowHash {
     private static final int LENGTH_SHIFT = 56;
@@ -38,7 +38,7 @@ public final class FlowHash {
         return key == FlowKey.SOURCE ? key : FlowKey.THREE_TUPLE;
     }
 
-    /** Hashes both addresses followed by {@code rest}, which is little endian. */
+    /** Hashes the source and destination addresses, followed by the bytes of {@code rest} in little-endian order. */
     private long both(Flow flow, long rest, int restBytes) {
         if (!flow.isV6) {
             words[0] = Long.reverseBytes(flow.sourceLow << Integer.SIZE | flow.destinationLow);

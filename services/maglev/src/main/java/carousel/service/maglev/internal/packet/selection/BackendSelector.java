@@ -21,9 +21,9 @@ public final class BackendSelector {
     private FlowTable connections;
 
     /**
-     * The version of the {@link RecentFlowCache} entries that are valid. It advances every second, the resolution of
-     * connection ages, and when a connection entry is replaced. Until then, a packet without SYN, FIN or RST need not
-     * update its connection entry.
+     * Only {@link RecentFlowCache} entries with this version are valid. A packet that hits the cache does not update
+     * the connection table. The version therefore advances every second, to keep the ages in that table current, and
+     * whenever an entry of that table is replaced.
      */
     private long cacheVersion;
 
@@ -84,8 +84,8 @@ public final class BackendSelector {
     }
 
     /**
-     * Finds an unfragmented packet's service, if any, and its hash, and also its target if the flow is cached. Modifies
-     * only the packet context.
+     * Looks up the virtual service and the flow hash of an unfragmented packet, and also its backend if the flow is
+     * cached. Stores the results in {@code packet} and modifies nothing else.
      */
     public void prepare(PacketContext packet, ForwardingTables tables) {
         packet.cacheVersion = cacheVersion;
@@ -138,8 +138,9 @@ public final class BackendSelector {
     }
 
     /**
-     * Selects from the fallback pool. The flow is not recorded, so it returns when the primary backends recover. A
-     * packet that arrived as another cluster's fallback traffic is not passed on again.
+     * Selects a backend from the fallback pool. The flow is not added to the connection table, so it moves back to the
+     * primary pool when that recovers. A packet that another cluster has sent here as its own fallback is dropped,
+     * because it could loop.
      */
     private static @Nullable DropReason selectFallback(PacketContext packet, VirtualService service) {
         TargetPool fallback = service.fallback();
@@ -161,8 +162,8 @@ public final class BackendSelector {
     }
 
     /**
-     * Looks up the flow's connection entry. A SYN matches only an entry in the SYN state, as a retransmission. Any
-     * other SYN starts a new flow that reuses the ports of an old one.
+     * Looks up the flow in the connection table. A SYN packet matches only an entry that is still in the SYN state,
+     * because it is then a retransmission. Any other SYN starts a new flow that reuses the ports of an old one.
      */
     private boolean findKnown(PacketContext packet, VirtualService service, int seconds) {
         boolean isNew = (packet.tcpFlags & (SYN | ACK)) == SYN;

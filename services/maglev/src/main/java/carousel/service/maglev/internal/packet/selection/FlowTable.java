@@ -26,8 +26,9 @@ public final class FlowTable {
     private static final int[] LIFETIME_SECONDS = {0, 60, 900, 10, 60};
 
     /**
-     * Two words per entry. The first is the hash. The second holds, from the top: the second when last seen (24 bits),
-     * the target (24), its generation (8) and the state (8; 0 in a free entry).
+     * The entries, as two longs each. The first is the flow's hash. The second holds, from the highest bits down: the
+     * last-seen time in seconds (24 bits), the backend's id (24), that id's generation (8), and the flow's state (8; 0
+     * in a free entry).
      */
     private final long[] entries;
 

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A direct-mapped cache of recent flows, which saves the service lookup and the expensive flow hash for their next
- * packets. The index is a cheap, unkeyed hash. That is safe, because a forced eviction only costs the normal lookup.
+ * packets. It is indexed by a cheap hash without a secret key. An attacker can therefore cause collisions, but each
+ * costs only a normal lookup.
  */
 final class RecentFlowCache {
     private static final int INDEX_BITS = 13;
@@ -36,8 +37,8 @@ final class RecentFlowCache {
     }
 
     /**
-     * Sets the packet's service, hash and target from the entry cached at the same {@code cacheVersion}. Returns false on a
-     * miss.
+     * Sets the packet's service, hash and target from the cache. Returns false if its flow is not cached, or was cached
+     * under another {@code cacheVersion}.
      */
     boolean lookup(PacketContext packet, long cacheVersion) {
         Flow flow = packet.flow;
@@ -80,7 +81,7 @@ final class RecentFlowCache {
         }
     }
 
-    /** Packs the flow's family, protocol and ports. */
+    /** Packs the flow's IP version, protocol and ports into one long. */
     private static long rest(Flow flow) {
         long kind = ((long) flow.protocol << 1) | (flow.isV6 ? 1 : 0);
         return (kind << Integer.SIZE) | ((long) flow.sourcePort << Short.SIZE) | flow.destinationPort;

@@ -7,13 +7,13 @@ import carousel.service.maglev.internal.packet.counter.EnumCounters;
 import carousel.service.maglev.internal.packet.counter.TargetCounter;
 import carousel.service.maglev.internal.packet.counter.TrafficCounters;
 
-/** A backend of a pool, as compiled for one forwarding state. */
+/** One backend of a pool, with the data that is needed to forward packets to it. */
 public final class Target {
     private static final long PATH_MTU_NANOS = 600_000_000_000L;
 
     public final String pool;
 
-    /** The id stored in connection entries. The generation distinguishes this backend from earlier users of the id. */
+    /** The backend's id in connection entries. Ids are reused, so {@link #generation} tells their users apart. */
     public final int id;
 
     public final int generation;
@@ -55,7 +55,7 @@ public final class Target {
         pathMtuUntilNanos = before.pathMtuUntilNanos;
     }
 
-    /** Returns the maximum length of an outer packet to this backend. */
+    /** Returns the maximum length of an encapsulated packet to this backend. */
     public int mtu(int defaultBytes, long nowNanos) {
         if (pathMtuBytes != 0 && nowNanos - pathMtuUntilNanos >= 0) {
             pathMtuBytes = 0;

@@ -56,7 +56,9 @@ public final class TargetRegistry {
         }
 
         /**
-         * Returns the backend's target. Throws {@link IllegalArgumentException} without a tunnel address of its family.
+         * Returns the forwarding target for a backend.
+         *
+         * @throws IllegalArgumentException if this node has no tunnel address in the backend's address family
          */
         Target get(String pool, Backend backend) {
             Key key = new Key(pool, backend.name(), backend.address(), backend.encapsulation());
@@ -78,7 +80,10 @@ public final class TargetRegistry {
             return target;
         }
 
-        /** Releases the ids of backends that the new state lacks. Packets are not affected until {@link #publish}. */
+        /**
+         * Releases the ids of backends that are not in the new forwarding state. Packet forwarding uses the old targets
+         * until {@link #publish} is called.
+         */
         public void commit() {
             byKey.forEach((key, target) -> {
                 if (!next.containsKey(key)) {

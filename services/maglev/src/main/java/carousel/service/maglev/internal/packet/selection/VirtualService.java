@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A virtual address with its pool.
  *
- * @param fallback the fallback pool, which gets new flows while no backend of the pool can; null for none
- * @param salt distinguishes flows of different services that have the same hash because only some fields are hashed
- * @param traffic the packet and byte counters, kept across states under the address's name
- * @param counts the event counters, kept in the same way
- * @param drops the drop counters, kept in the same way
+ * @param fallback the pool that gets new flows while no backend of {@code pool} can take them; null for none
+ * @param salt mixed into the flow hash, so that services that hash only some header fields do not share connection
+ *     entries
+ * @param traffic the packet and byte counters, which survive configuration changes
+ * @param counts the event counters, which also survive them
+ * @param drops the drop counters, which also survive them
  */
 public record VirtualService(
         VirtualAddress address,
