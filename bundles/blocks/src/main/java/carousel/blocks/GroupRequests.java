@@ -168,7 +168,7 @@ public final class GroupRequests implements AutoCloseable {
         try {
             response = responder.answer(requester, request);
         } catch (RuntimeException e) {
-            LOG.error("The responder failed on a request from member {}", requester, e);
+            LOG.error("The application's responder threw an exception for a request from member {}", requester, e);
             kind = NO_RESPONSE;
             response = new byte[0];
         }

@@ -107,7 +107,8 @@ final class PendingCommands {
                         pending,
                         new CorosyncException(
                                 CorosyncStatus.INTERRUPT,
-                                "The command was applied while this member was partitioned, so its result is unknown. "
+                                "The other members applied the command while this member was cut off from them,"
+                                        + " so its result is unknown here. "
                                         + "Do not retry it."));
             } else {
                 completionExecutor.execute(() -> pending.result.complete(response));

@@ -41,7 +41,8 @@ final class LocalMember {
                     .findFirst()
                     .map(member -> new LocalMember(member, null))
                     .orElseThrow(() -> new IllegalStateException(
-                            "No member has the first address " + wanted + ", expected one of " + all + "."));
+                            "The local address " + wanted + " is not the first address of any member,"
+                                    + " expected one of " + all + "."));
         }
         List<Member> localMembers =
                 members.stream().filter(member -> isLocal(member.name())).toList();

@@ -80,7 +80,7 @@ final class StateMigration {
                 && Files.getLastModifiedTime(target).compareTo(Files.getLastModifiedTime(source)) > 0;
         if (!isSuperseded && Long.compareUnsigned(number(old), current) > 0) {
             write(target, old);
-            LOG.info("Migrated {} with the value {} to {}", source, Long.toUnsignedString(number(old)), target);
+            LOG.info("Migrated the state file {} (value {}) to {}", source, Long.toUnsignedString(number(old)), target);
         }
         Files.createDirectories(to.resolve(MIGRATED));
         write(record, old);

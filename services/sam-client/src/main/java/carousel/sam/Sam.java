@@ -217,7 +217,7 @@ public final class Sam implements AutoCloseable {
         require(
                 phase != Phase.CLOSED && phase != Phase.STARTING,
                 "close",
-                "the client is closed or a call of start is in progress");
+                "the client is closed or start() is still running");
         try {
             if (phase == Phase.STARTED) {
                 stop();

@@ -167,7 +167,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
 
     private Reply apply(Deployed change) throws AdministrationException, InterruptedException {
         if (!catalogue.with(List.of(change)).entries().contains(change)) {
-            throw new AdministrationException("a newer change of this bundle was made in the meantime");
+            throw new AdministrationException("another command changed the deployment of this bundle in the meantime");
         }
         applied = List.of(change);
         Reply others = runBundles();

@@ -59,7 +59,7 @@ public interface Votequorum {
      */
     default CompletableFuture<byte[]> extraInformation(int nodeId) {
         return CompletableFuture.failedFuture(
-                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This votequorum has no extra information."));
+                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This Votequorum implementation does not support extra information."));
     }
 
     /**
@@ -71,7 +71,7 @@ public interface Votequorum {
      */
     default CompletableFuture<Void> setExtraInformation(byte[] information) {
         return CompletableFuture.failedFuture(
-                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This votequorum has no extra information."));
+                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This Votequorum implementation does not support extra information."));
     }
 
     /**

@@ -203,7 +203,7 @@ class DiagnosisTest {
         assertMessages(
                 "Node 2 (n2) was not scheduled for 900 ms, 5 s ago. Pauses since it started: 3.",
                 "20 s ago: Node 4 was silent.",
-                "Failover uses Corosync's timing because of node 5.");
+                "Failover uses Corosync's timing, because fast failover is not available on node 5.");
         assertFalse(findings().stream().anyMatch(finding -> finding.kind().isFault()));
     }
 }

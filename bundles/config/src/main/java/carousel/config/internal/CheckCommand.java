@@ -141,7 +141,7 @@ public final class CheckCommand {
         } catch (ConfigurationException e) {
             e.problems().stream()
                     .filter(problem -> !accepted.warnings().contains(problem.text()))
-                    .forEach(problem -> warnings.add("a node does not start with this file: " + problem));
+                    .forEach(problem -> warnings.add("a node would fail to start with this file: " + problem));
         }
     }
 

@@ -66,7 +66,7 @@ class CheckCommandTest {
         String file = write(totem() + NODES + "quorum {\nprovider: votequorum\n}\n");
         assertEquals(0, check("--transport=udp", file));
         assertTrue(
-                errors().startsWith("warning: a node does not start with this file: Quorum provider: votequorum"),
+                errors().startsWith("warning: a node would fail to start with this file: Quorum provider: votequorum"),
                 errors());
         assertEquals(8, check("--transport=udp", "--strict", file));
     }

@@ -58,7 +58,7 @@ class ReleaseTest {
         String[] place = verdict.expected()
                 .replace("parser error: " + Verdicts.FILE, fixture.file().toString())
                 .split(": ", 2);
-        String warning = place[0] + ": Corosync rejects this since 3.1.10: " + place[1];
+        String warning = place[0] + ": Corosync rejects this file since release 3.1.10: " + place[1];
         assertEquals(warning, warnings.get(0).replaceFirst("; using [0-9]+$", ""));
         assertEquals(1, warnings.size());
     }
@@ -84,7 +84,7 @@ class ReleaseTest {
         String line = lines.replace(';', '\n');
         String text = "The ping timeout of link 0 (" + timeout + ") may not be less than (200 ms).";
         assertEquals(
-                List.of("Corosync rejects this since 3.1.8: " + text),
+                List.of("Corosync rejects this file since release 3.1.8: " + text),
                 fixture.read(totem(line) + NODES).warnings());
         assertEquals(
                 List.of("parse error in config: " + text),

@@ -67,8 +67,8 @@ public final class UnreadSettings {
             watch(file, pid);
         } else if (file.exists() && !isReadByComponent(pid) && !isReadByManagedService(pid)) {
             LOGGER.warn(
-                    "{} has no effect yet: no running bundle declares the configuration {}."
-                            + " Correct the name of the file, or deploy its bundle.",
+                    "{} has no effect yet: no running bundle reads a configuration named {}."
+                            + " Correct the name of the file, or deploy the bundle that reads it.",
                     file,
                     pid);
         }

@@ -140,7 +140,8 @@ public final class KnetComponent implements KnetFactory {
             try {
                 handle.loop().execute(() -> handle.useProviders(providers()));
             } catch (RejectedExecutionException e) {
-                LOG.debug("Did not pass a new provider to a link manager, because its event loop has stopped", e);
+                LOG.debug("A new transport, crypto or compression provider is not used, because the event loop"
+                        + " has stopped", e);
             }
         }
     }
@@ -172,7 +173,7 @@ public final class KnetComponent implements KnetFactory {
                         + " loop has stopped or is blocked");
             }
         } catch (RejectedExecutionException e) {
-            LOG.debug("Did not wait for a link manager, because its event loop has stopped", e);
+            LOG.debug("Not waiting for the links to release a removed provider, because the event loop has stopped", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

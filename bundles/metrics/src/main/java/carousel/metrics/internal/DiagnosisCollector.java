@@ -77,7 +77,7 @@ final class DiagnosisCollector implements MultiCollector {
         }
         GaugeSnapshot.Builder gauge = GaugeSnapshot.builder()
                 .name("carousel_fault")
-                .help("A current fault; the value is the number of affected paths, or 1");
+                .help("Current faults; the value is the number of affected network paths, or 1 for other faults");
         paths.forEach((labels, count) -> gauge.dataPoint(point(labels, count)));
         return gauge.build();
     }

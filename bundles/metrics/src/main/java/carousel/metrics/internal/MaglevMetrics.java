@@ -33,14 +33,14 @@ final class MaglevMetrics {
             counter(
                     VIP + "(frag_\\w+|icmp_\\w+|ptb_sent)",
                     "address_unusual",
-                    "Fragments and ICMP messages, by outcome",
+                    "IP fragments and ICMP messages, by how the balancer handled them",
                     "address",
                     "kind"),
             counter(VIP + "drop\\.(\\w+)", "address_dropped", "Dropped packets, by reason", "address", "reason"),
             counter(
                     PREFIX + "drop\\.(\\w+)",
                     "dropped",
-                    "Packets dropped before their service address was identified",
+                    "Packets dropped before they were matched to a virtual address",
                     "reason"),
             counter(BACKEND + "packets", "backend_packets", "Packets forwarded to the backend", "pool", "backend"),
             counter(
@@ -98,7 +98,7 @@ final class MaglevMetrics {
                     "Packets lost to receive overruns or send failures",
                     "direction"),
             counter(IO + "batches", "batches", "Batches of packets read"),
-            gauge(PREFIX + "epoch", "epoch", "Number of state changes that the nodes have agreed on"));
+            gauge(PREFIX + "epoch", "epoch", "Number of changes to the load balancer's state that the nodes have agreed on"));
 
     private MaglevMetrics() {}
 

@@ -133,7 +133,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
                 watch.endBoosts(); // the bundle is stopping
             }
         } catch (SchedulingRefusedException e) {
-            LOGGER.debug("Starved JIT compiler threads cannot be boosted", e);
+            LOGGER.debug("Cannot raise the priority of JIT compiler threads that get no CPU time", e);
         }
     }
 

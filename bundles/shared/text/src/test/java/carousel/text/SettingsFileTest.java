@@ -118,9 +118,9 @@ class SettingsFileTest {
                 arguments("a=hush${a}", "hush${a}", true, "refers to itself"),
                 arguments("a=${env:hush_unset}", "", false, "not set"),
                 arguments("a=https\\:\\/\\/hush\\@host", "https://hush@host", false, "before punctuation"),
-                arguments("a=hush\\q\\user", "hush\\q\\user", false, "starts no escape"),
-                arguments("a=hush\\", "hush\\", false, "no line continues"),
-                arguments("a=hush\\\n\nb=2", "hush\\", false, "no line continues"),
+                arguments("a=hush\\q\\user", "hush\\q\\user", false, "starts no known escape"),
+                arguments("a=hush\\", "hush\\", false, "no next line"),
+                arguments("a=hush\\\n\nb=2", "hush\\", false, "no next line"),
                 arguments("a=hush\\\nb=2", "hushb=2", false, "next line"),
                 arguments("a=hush\\new", "hush\new", false, "control character"),
                 arguments("a=hush # note", "hush # note", false, "comment"),
@@ -153,7 +153,8 @@ class SettingsFileTest {
         assertEquals(Map.of("a", "2"), settings.values());
         assertEquals(List.of(file() + ":2: the line has no key and is ignored; write KEY = VALUE"), settings.errors());
         assertEquals(
-                List.of(file() + ":3: the value of a replaces the one on an earlier line; remove one of the two"),
+                List.of(file() + ":3: the value of a overrides the value that an earlier line gives the same key;"
+                        + " remove one of the two lines"),
                 settings.warnings());
     }
 

@@ -19,7 +19,8 @@ record ClosingBalance(boolean settled, String text) {
         }
         long rings = running.stream().map(NodeReport::ring).distinct().count();
         if (rings > 1) {
-            return unsettled("the cluster is in " + rings + " partitions, whose accounts merge after healing");
+            return unsettled("the cluster is in " + rings + " partitions; their copies of the account merge"
+                    + " when they reconnect");
         }
         List<String> waiting = running.stream()
                 .filter(report -> !report.isSynchronised() || report.hasPendingOperations())

@@ -30,7 +30,8 @@ record Comparison(Verdict verdict, String text) {
         String names = running.stream().map(NodeReport::name).collect(Collectors.joining(", "));
         long rings = running.stream().map(NodeReport::ring).distinct().count();
         if (rings > 1) {
-            return waiting("the cluster is in " + rings + " partitions: each continues, and they merge after healing");
+            return waiting("the cluster is in " + rings + " partitions: each keeps working, and they merge"
+                    + " when they reconnect");
         }
         if (!running.stream().allMatch(NodeReport::isSynchronised)) {
             return waiting("the nodes are synchronising their state");

@@ -39,7 +39,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "exit N seconds after all nodes have the account (default: run until Ctrl-C)")
+            description = "exit N seconds after the savings account is ready on all nodes (default: run until Ctrl-C)")
     private @Nullable Long seconds;
 
     @Option(names = "--interactive", hidden = true, description = "standard output is a terminal")

@@ -65,7 +65,7 @@ final class ClassPath {
         try {
             loader.loadClass(name);
         } catch (ClassNotFoundException | LinkageError e) {
-            LOGGER.trace("{} needs an optional library and is not loaded", name);
+            LOGGER.trace("Not preloading the class {}, because it needs a missing optional library", name);
         }
     }
 }

@@ -121,7 +121,7 @@ final class JdkClasses {
         try {
             Class.forName(name, initialise, null);
         } catch (ClassNotFoundException | LinkageError e) {
-            LOGGER.debug("{} is not loaded in advance", name, e);
+            LOGGER.debug("Cannot preload the JDK class {}", name, e);
         }
     }
 }

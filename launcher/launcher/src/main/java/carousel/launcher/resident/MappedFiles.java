@@ -116,7 +116,7 @@ final class MappedFiles {
             }
         } catch (IOException e) {
             // The mapping extends beyond the end of its file, or has just been removed.
-            LOGGER.trace("The mapping at {} is not read completely", Long.toHexString(address));
+            LOGGER.trace("Cannot preload all of the memory-mapped file at address {}", Long.toHexString(address));
         }
     }
 }

@@ -91,7 +91,7 @@ public final class MissingBundles {
                     && !models.isEmpty()
                     && !models.contains(model)) {
                 warnings.add("no bundle of this node offers the crypto_model '" + model + "'; the node uses "
-                        + String.join(" or ", models) + ", which sends the same packets");
+                        + String.join(" or ", models) + " instead, which is compatible on the wire");
             }
         }
         return warnings;

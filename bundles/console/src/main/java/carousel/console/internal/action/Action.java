@@ -17,7 +17,8 @@ public record Action(Kind kind, int node, String subject) {
     public Action {
         Objects.requireNonNull(kind);
         if (!SUBJECT.matcher(subject).matches()) {
-            throw new IllegalArgumentException("The subject must have at most 16 letters, digits or underscores.");
+            throw new IllegalArgumentException("The action's subject (a log level, link number or bundle id) must have"
+                    + " at most 16 letters, digits or underscores.");
         }
     }
 

@@ -249,7 +249,7 @@ public final class ActionPlanner {
         if (countsVotes(installed) || providesEncryption) {
             String risk = providesEncryption
                     ? "The node leaves the ring unless another provider supports the same cipher."
-                    : "Clients on this node lose quorum, and the other nodes may lose its votes.";
+                    : "Clients on this node lose quorum, and the other nodes may stop counting this node's votes.";
             quorum = new Votes.Outcome(true, risk + " " + withoutThisNode().message());
         }
         Optional<String> warning = StopWarning.of(bundle, services, this::isProviderInUse);

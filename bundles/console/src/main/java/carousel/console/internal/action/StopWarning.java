@@ -68,7 +68,7 @@ final class StopWarning {
         warning.add("Clients or the cluster depend on this bundle"
                 + (dependents.isEmpty() ? "." : ", and so do " + names(dependents) + "."));
         if (registers(essential, IpcService.class)) {
-            warning.add("Clients can lose their connections and cannot veto that."
+            warning.add("Clients may be disconnected, and they cannot veto the stop."
                     + " Pacemaker then exits, and the node may be fenced.");
         }
         if (essential.stream()

@@ -58,7 +58,7 @@ final class SequenceChart {
                 44,
                 "start",
                 MUTED_COLOUR,
-                "Times are relative to the first join. Dashed: sent, but not recorded as received.");
+                "Times are relative to the first join message. Dashed: sent, but not recorded as received.");
         for (int node : lanes) {
             String name = names.getOrDefault(node, "node " + node);
             int half = name.length() * CHARACTER_WIDTH / 2 + 14;

@@ -12,7 +12,7 @@ import java.util.List;
 public record NodeReport(int id, String debug, List<Link> links, List<Traffic> traffic, long revision) {
     public NodeReport {
         if (traffic.isEmpty()) {
-            throw new IllegalArgumentException("No sample has been taken yet.");
+            throw new IllegalArgumentException("The node has not sampled its traffic statistics yet.");
         }
         links = List.copyOf(links);
     }

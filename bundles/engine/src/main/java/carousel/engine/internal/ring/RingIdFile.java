@@ -163,7 +163,8 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         } catch (IOException e) {
             if (!failing) {
                 LOG.error(
-                        "{}. Unless this is fixed, the node stops when the ring sequence exceeds {}",
+                        "{}. Unless this is fixed, the node stops when the ring sequence exceeds {},"
+                                + " the last value saved to disk",
                         e.getMessage(),
                         Long.toUnsignedString(durable));
             }
@@ -178,7 +179,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         try {
             writeAndSync(file, bytes.duplicate());
         } catch (IOException e) {
-            LOG.debug("{} cannot be overwritten and is replaced: {}", file, FileErrors.reason(e));
+            LOG.debug("Cannot overwrite {} in place, so it is replaced with a new file: {}", file, FileErrors.reason(e));
             replace(bytes);
         }
         durable = ringSequence;
@@ -224,7 +225,8 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            LOG.warn("{}. At its next start, the node skips some ring sequence numbers", e.getMessage());
+            LOG.warn("{}. The file keeps a higher ring sequence that was reserved in advance, so the node skips"
+                    + " some sequence numbers at its next start", e.getMessage());
         }
     }
 }

@@ -192,7 +192,7 @@ public final class ServiceTable {
             service.deliver(RequestHeader.function(id), senderNodeId, message);
         } catch (RuntimeException | LinkageError e) {
             LOG.error(
-                    "Service {} failed on message {} from node {}",
+                    "Service {} failed to handle a message of type {} from node {}",
                     service.name(),
                     RequestHeader.function(id),
                     Integer.toUnsignedString(senderNodeId),

@@ -356,7 +356,7 @@ final class CpgIpcSession implements IpcSession {
         CpgSession session() {
             CpgSession joined = session;
             if (joined == null) {
-                throw new IllegalStateException("The join has not completed yet.");
+                throw new IllegalStateException("The client has not finished joining its process group yet.");
             }
             return joined;
         }

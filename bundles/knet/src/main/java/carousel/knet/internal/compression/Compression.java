@@ -250,7 +250,7 @@ public final class Compression {
         if (!isPostponementLogged) {
             LOG.info(
                     "compress: Sending uncompressed messages until every Corosync peer has sent a message compressed"
-                            + " with {}, because such messages can crash a Corosync daemon that is not configured for"
+                            + " with {}, because a compressed message can crash a Corosync daemon that is not configured for"
                             + " that model",
                     wanted.model());
             isPostponementLogged = true;

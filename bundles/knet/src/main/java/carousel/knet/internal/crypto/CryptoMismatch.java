@@ -61,7 +61,7 @@ public final class CryptoMismatch {
             otherKey(source);
         } else if (record(host)) {
             logger.warn(
-                    "rx: host: {} does not encrypt its packets, and this node does (source address {}){}",
+                    "rx: host: {} does not encrypt its packets, and this node does encrypt (source address {}){}",
                     host.id,
                     Link.formatAddress(source),
                     REMEDY);

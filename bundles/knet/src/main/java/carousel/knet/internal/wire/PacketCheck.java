@@ -18,21 +18,21 @@ public enum PacketCheck {
     /** A message with more fragments than libknet 1.35 and later accept. */
     TOO_MANY_FRAGMENTS("more than 254 fragments"),
     /** A fragment number that is out of range. */
-    BAD_FRAGMENT_NUMBER("fragment number outside 1 to the fragment count"),
+    BAD_FRAGMENT_NUMBER("the fragment number is 0 or exceeds the fragment count"),
     /** A ping or pong with the wrong length. */
-    BAD_PING_LENGTH("a ping or pong without exactly 26 bytes"),
+    BAD_PING_LENGTH("a ping or pong that is not exactly 26 bytes long"),
     /** A path MTU probe or reply that is too short to contain the size field. */
     TRUNCATED_PROBE("a path MTU packet shorter than 9 bytes"),
     /** A relayed packet that is too long, or contains a packet that cannot be relayed. */
     BAD_RELAY("a relayed packet with an invalid length or content"),
     /** A peer's connectivity report that has a wrong length or an unknown code. */
-    BAD_REPORT("a report with an invalid length or value"),
+    BAD_REPORT("a connectivity report with an invalid length or value"),
     /** A fragment whose fragment count differs from that of earlier fragments. */
-    OTHER_FRAGMENT_COUNT("fragments disagree about their count"),
+    OTHER_FRAGMENT_COUNT("fragments of one message state different fragment counts"),
     /** A fragment, other than the last, whose size differs from that of earlier fragments. */
     OTHER_FRAGMENT_SIZE("fragments differ in size"),
     /** A fragment that makes the message exceed the maximum length. */
-    TOO_LONG("fragments exceed the longest message");
+    TOO_LONG("the fragments add up to more than the maximum message size");
 
     private final String description;
 

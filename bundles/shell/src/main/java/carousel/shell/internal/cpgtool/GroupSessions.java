@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 /** The groups that the shell has joined. There is one session per group, shared by all shell users. */
 final class GroupSessions implements AutoCloseable {
     private static final String NOT_JOINED =
-            "The join did not complete within " + Responses.TIMEOUT_SECONDS + " seconds.";
+            "Joining the group did not complete within " + Responses.TIMEOUT_SECONDS + " seconds.";
     private static final String NOT_SENT =
             "The ring did not accept the message within " + Responses.TIMEOUT_SECONDS + " seconds.";
 

@@ -86,7 +86,7 @@ final class Quarantine {
         } else if (holdDown.remainingSeconds() == 0) {
             release("its links have been healthy for " + FaultLog.seconds(holdDown.durationNanos()));
         } else if (nowNanos - dispensableAtNanos >= graceNanos) {
-            release("the reachable nodes need its vote for quorum");
+            release("the reachable nodes need this node's vote for quorum");
         }
     }
 

@@ -12,7 +12,7 @@ public enum ValidationResult {
     BAD_VERSION("has unsupported version"),
     BAD_TYPE("has wrong type"),
     /** The datagram is too short for the fields of its type or for the list sizes that it declares. */
-    TRUNCATED("is shorter than its type or lists need"),
+    TRUNCATED("is too short for its message type or for the lists that it declares"),
     /** Longer than the receiver's buffer. */
     TOO_LONG("is too long"),
     TOO_MANY_ENTRIES("has too many list entries"),
@@ -21,11 +21,11 @@ public enum ValidationResult {
     /** The datagram is addressed to another node (protocol rule N-2). */
     NOT_FOR_US("is for another node"),
     /** Received from a different node than the sender that it names (totem-checklist 64). */
-    WRONG_SENDER("names a sender other than its source"),
+    WRONG_SENDER("claims to be from a different node than the one that sent it"),
     /** Carries this node's id, although this node did not send it (totem-checklist 7). */
     OWN_ID("comes from another node that uses this node's id"),
     /** The packing header does not match the packet's contents (totem-wire 10). */
-    BAD_PACKET("has an invalid packing header"),
+    BAD_PACKET("has a header that does not match the messages packed into it"),
     /** A packed message names no group that this node knows (totem-wire 11). */
     FOREIGN_GROUP("is for an unknown message group");
 

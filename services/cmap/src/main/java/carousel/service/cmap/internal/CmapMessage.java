@@ -62,16 +62,16 @@ final class CmapMessage {
         }
         int items = Byte.toUnsignedInt(message.get(message.position() + ITEMS_OFFSET));
         if (items > MAX_ITEMS) {
-            return items + " items instead of at most " + MAX_ITEMS;
+            return items + " key-value entries instead of at most " + MAX_ITEMS;
         }
         int at = FIRST_ITEM;
         for (int i = 0; i < items; i++) {
             if (message.remaining() - at < VALUE_OFFSET) {
-                return "truncated in item " + i;
+                return "the message ends in the middle of its key-value entry " + i;
             }
             long length = message.getLong(message.position() + at + VALUE_LENGTH_OFFSET);
             if (length < 0 || length > message.remaining() - at - VALUE_OFFSET) {
-                return "truncated in the value of item " + i;
+                return "the message ends in the middle of the value of its key-value entry " + i;
             }
             if (Short.toUnsignedInt(message.getShort(message.position() + at)) > KEY_CAPACITY) {
                 return "a key longer than " + KEY_CAPACITY + " bytes";

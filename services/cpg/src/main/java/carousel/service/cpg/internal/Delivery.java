@@ -223,7 +223,8 @@ final class Delivery {
             evict(session, backlogMessage(session, backlog.sessionLimitBytes(), "which is 1/4 of the Java heap."));
         }
         if (backlog.isOverLimit()) {
-            String share = "the largest backlog, while all backlogs together exceed 3/8 of the Java heap.";
+            String share = "the most of any listener, and the unread messages of all listeners exceed 3/8 of the"
+                    + " Java heap.";
             slowest().ifPresent(slow -> evict(slow, backlogMessage(slow, slow.mailbox.queuedBytes(), share)));
         }
     }

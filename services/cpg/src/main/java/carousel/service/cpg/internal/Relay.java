@@ -96,7 +96,7 @@ final class Relay implements GroupRelay {
         Satellite satellite = new Satellite();
         for (ByteBuffer join : joins) {
             if (SatelliteMessages.function(join) != CpgMessages.PROCJOIN) {
-                throw SatelliteMessages.invalid("expected a join");
+                throw SatelliteMessages.invalid("expected a request to join a process group");
             }
             satellite.processes.add(process(CpgMessages.PROCJOIN, join));
         }
@@ -182,7 +182,8 @@ final class Relay implements GroupRelay {
             return false;
         }
         if (function == CpgMessages.PROCJOIN && satellite.processes.size() >= MAX_PROCESSES) {
-            throw SatelliteMessages.invalid("the join exceeds the limit of " + MAX_PROCESSES + " processes");
+            throw SatelliteMessages.invalid("a request to join a process group, although the satellite already has the"
+                    + " maximum of " + MAX_PROCESSES + " group memberships");
         }
         boolean mustWait = satellite.rejoinMarker != 0 || sender.hasPriorityMessages();
         if (mustWait || !ring.isSynchronised() || !ring.multicastAs(nodeId, message, EMPTY)) {

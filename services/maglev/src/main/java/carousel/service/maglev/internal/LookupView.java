@@ -28,7 +28,7 @@ record LookupView(Verdict verdict, String plane, ForwardingState state) {
             return "dropped: " + dropped.reason().text() + " (decided by " + plane + ")";
         }
         if (verdict instanceof Verdict.Answered) {
-            return "answered by the balancer (decided by " + plane + ")";
+            return "not forwarded: the balancer itself replies to this packet (decided by " + plane + ")";
         }
         return state.addresses().isEmpty()
                 ? "not forwarded: this node serves no virtual address"

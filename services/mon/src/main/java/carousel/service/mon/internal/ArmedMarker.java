@@ -51,7 +51,8 @@ final class ArmedMarker {
             markers().stream().filter(other -> !other.equals(marker)).forEach(ArmedMarker::delete);
         } catch (IOException e) {
             LOG.error(
-                    "Cannot create {}: {}. If the node crashes and is restarted quickly, the watchdog may not reset"
+                    "Cannot create {}, which records that the watchdog is armed: {}."
+                            + " If the node crashes and is restarted quickly, the watchdog may not reset"
                             + " this machine. Repair the state directory and restart the node.",
                     marker,
                     FileErrors.reason(e));
@@ -67,7 +68,8 @@ final class ArmedMarker {
             Files.deleteIfExists(marker);
         } catch (IOException e) {
             LOG.warn(
-                    "Cannot delete {}: {}. Delete it, or the next start may open the watchdog late.",
+                    "Cannot delete {}: {}. Delete it by hand; otherwise the next start may assume that the"
+                            + " watchdog is still armed, and wait before opening it.",
                     marker,
                     FileErrors.reason(e));
         }

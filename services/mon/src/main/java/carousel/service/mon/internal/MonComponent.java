@@ -110,7 +110,8 @@ public final class MonComponent {
         registrations.forEach(ServiceRegistration::unregister);
         worker.shutdown();
         if (!worker.awaitTermination(WORKER_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            LOG.warn("Timed out writing to the state directory, so the next start may open the watchdog late.");
+            LOG.warn("Timed out recording the watchdog's state in the state directory. The next start may assume"
+                    + " that the watchdog is still armed, and wait before opening it.");
         }
     }
 

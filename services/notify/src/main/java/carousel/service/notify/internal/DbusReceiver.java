@@ -103,7 +103,7 @@ final class DbusReceiver implements Receiver {
         try {
             bus.requestBusName(NAME);
         } catch (DBusException | DBusExecutionException e) {
-            LOG.debug("Signals are sent without the bus name {}: {}", NAME, e.getMessage());
+            LOG.debug("Cannot acquire the D-Bus name {}, so signals are sent without it: {}", NAME, e.getMessage());
         }
     }
 

@@ -76,7 +76,7 @@ final class SnmpReceiver implements Receiver {
         // Log this node's engine id only for SNMPv3 traps. Informs use the manager's engine id instead, which is
         // discovered automatically (RFC 3414, 1.5.1 and 4).
         if (settings.user() != null && !settings.isInform()) {
-            LOG.info("SNMP version 3: the engine's id is 0x{}", HexFormat.of().formatHex(engineId));
+            LOG.info("SNMP version 3: this node's SNMP engine id is 0x{}", HexFormat.of().formatHex(engineId));
         }
     }
 

@@ -169,7 +169,8 @@ final class VotequorumCalls implements QuorumDevice {
                 throw new CorosyncException(
                         CorosyncStatus.INVALID_PARAM,
                         "Cannot set the votes of node " + Integer.toUnsignedString(nodeId) + " to " + votes
-                                + ": the cluster would have no quorum, or would need less than half of the votes that it needs now.");
+                                + ": the cluster would have no quorum, or the number of votes required for quorum"
+                                + " would fall below half of its current value.");
             }
             send(VoteMessages.reconfigure(VoteMessages.PARAM_NODE_VOTES, nodeId, votes));
         });

@@ -232,7 +232,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             }
             default ->
                 LOG.warn(
-                        "Dropped a change of the unknown parameter {} from node {}",
+                        "Dropped a request to change the unknown votequorum parameter {}, sent by node {}",
                         VoteMessages.param(message),
                         Integer.toUnsignedString(senderNodeId));
         }

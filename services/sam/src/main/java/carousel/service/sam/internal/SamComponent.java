@@ -225,7 +225,7 @@ public final class SamComponent implements Sam {
                 track.close();
             }
         } catch (Exception e) {
-            LOG.debug("The service has already stopped", e);
+            LOG.debug("Cannot close a tracker, because its service has already stopped", e);
         }
     }
 

@@ -103,7 +103,7 @@ final class Supervisor implements ChildAcceptor {
         SupervisedApplication running = applications.get(name);
         Optional<Application> successor = successors.get(name);
         if (running != null && successor == null && !configured.contains(name)) {
-            return "an application with this name was added through the API";
+            return "its name is already used by an application that was added through the API";
         }
         Optional<Application> wanted = Optional.of(application);
         boolean isUnchanged = successor == null

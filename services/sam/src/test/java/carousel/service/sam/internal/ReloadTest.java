@@ -102,7 +102,7 @@ class ReloadTest {
         supervisor.add(own);
         configure(FIRST, Application.of("own", List.of("other")));
         assertEquals(
-                "keeps its previous settings, because those in corosync.conf are rejected: an application with this name was added through the API",
+                "keeps its previous settings, because those in corosync.conf are rejected: its name is already used by an application that was added through the API",
                 supervisor.status().get(1).lastFailure());
         assertThrows(CorosyncException.class, () -> supervisor.remove("app"), "it is in the file");
         var removed = supervisor.remove("own");

@@ -39,7 +39,8 @@ final class ClusterTlsContext implements ConnectionSecurity {
         String problem = newKeys.own().problem();
         if (!problem.isEmpty() && !problem.equals(loggedProblem)) {
             LOG.error(
-                    "transport: Links over tls wait for the cluster's key: {} Then run corosync-cfgtool -R.", problem);
+                    "transport: Links over tls stay down until the cluster key is available: {}"
+                            + " After fixing this, run corosync-cfgtool -R.", problem);
         }
         loggedProblem = problem;
     }

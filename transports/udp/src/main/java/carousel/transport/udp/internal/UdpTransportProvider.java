@@ -134,7 +134,8 @@ public final class UdpTransportProvider implements TransportProvider {
     private synchronized void logServiceAvailable() {
         if (isAbsenceLogged) {
             isAbsenceLogged = false;
-            LOGGER.info("transport: ICMP errors are read from now on, because the bundle carousel.native is available");
+            LOGGER.info("transport: The bundle carousel.native is now available, so ICMP errors help to detect"
+                    + " failed peers");
         }
     }
 

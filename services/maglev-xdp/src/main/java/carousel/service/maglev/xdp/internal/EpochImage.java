@@ -147,8 +147,9 @@ final class EpochImage {
                 return row;
             }
         }
-        throw new IOException("The XDP program's address table has no free row for the virtual address "
-                + address.name() + ". Remove some addresses, or change maglev.hash_key.");
+        throw new IOException("The XDP program's hash table of addresses has no free slot for the virtual address "
+                + address.name() + ". Remove some addresses, or change maglev.hash_key, which"
+                + " redistributes the addresses in the table.");
     }
 
     /** Computes one term of the service hash. Must match {@code product} in the XDP program's hash.h. */

@@ -97,7 +97,7 @@ final class ConfigurationParser {
                 throw KeyReader.invalid(
                         "vip." + address.name() + ".addr",
                         AddressText.of(address.address()),
-                        "an address that is not a tunnel address");
+                        "an address that no node uses as its tunnel address");
             }
         }
         return new Configuration(

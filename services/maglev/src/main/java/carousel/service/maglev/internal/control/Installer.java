@@ -235,7 +235,7 @@ public final class Installer {
                 }
             } catch (TimeoutException | ExecutionException e) {
                 LOG.error(
-                        "maglev.hook did not exit within {} s. Routers may still send packets to this node.",
+                        "maglev.hook did not withdraw the routes within {} s, so routers may still send packets to this node.",
                         HOOK_TIMEOUT_SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

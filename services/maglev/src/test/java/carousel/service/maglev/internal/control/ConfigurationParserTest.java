@@ -130,7 +130,7 @@ class ConfigurationParserTest {
                 "connections: 1000000 | maglev.connections is \"1000000\", expected a power of two.",
                 "tunnel.a: 1.2.3.4 | maglev.tunnel.a is \"1.2.3.4\", expected the id of a node and an IPv4 address.",
                 "tunnel.4294967296: 1.2.3.4 | maglev.tunnel.4294967296 is \"1.2.3.4\", expected the id of a node and an IPv4 address.",
-                "tunnel.1: 192.0.2.10 | maglev.vip.web.addr is \"192.0.2.10\", expected an address that is not a tunnel address.",
+                "tunnel.1: 192.0.2.10 | maglev.vip.web.addr is \"192.0.2.10\", expected an address that no node uses as its tunnel address.",
                 "interfaces: eth0 ../eth1 | maglev.interfaces is \"../eth1\", expected names of network interfaces.",
                 "pool.a/b.backends: 1.2.3.4 | maglev.pool.a/b is \"a/b\", expected a name of at most 64 letters, digits, _ and -.",
                 "pool.web.backend.ü.addr: 1.2.3.4 | The key maglev.pool.web.backend.ü.addr is unknown; see docs/maglev.md for the valid keys.",

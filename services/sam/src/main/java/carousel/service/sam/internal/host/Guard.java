@@ -49,7 +49,7 @@ public record Guard(Process process) {
         try {
             process.getOutputStream().close();
         } catch (IOException e) {
-            LOG.debug("The guard has already exited", e);
+            LOG.debug("The application's guard process has already exited", e);
         }
     }
 

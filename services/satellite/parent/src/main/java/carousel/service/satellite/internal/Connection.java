@@ -263,9 +263,9 @@ final class Connection implements LinkChannel.Listener {
                 helloReceived(from, hello);
             } else if (frame instanceof Frame.Multicast message && state == State.RECEIVING_JOINS) {
                 if (joins.size() >= MAX_JOINS) {
-                    from.close("it has more than " + MAX_JOINS + " processes in groups");
+                    from.close("it reported more than " + MAX_JOINS + " memberships in process groups");
                 } else if (message.message().remaining() > MAX_JOIN_BYTES) {
-                    from.close("it sent a message that is too long for a join");
+                    from.close("it sent an oversized request to join a process group");
                 } else {
                     joins.add(copy(message.message()));
                 }

@@ -125,7 +125,7 @@ final class SatelliteRights {
             throw denial(
                     "read",
                     key,
-                    isWithheld(key) ? "secrets require the cluster key" : "add a prefix to cmap_read" + whereToGrant());
+                    isWithheld(key) ? "only a satellite with the cluster key may access secrets" : "add a prefix to cmap_read" + whereToGrant());
         }
     }
 
@@ -135,7 +135,7 @@ final class SatelliteRights {
                     + " satellite");
         }
         if (isWithheld(key)) {
-            throw denial("write", key, "secrets require the cluster key");
+            throw denial("write", key, "only a satellite with the cluster key may access secrets");
         }
         if (!startsWithAny(key, writable)) {
             throw denial(

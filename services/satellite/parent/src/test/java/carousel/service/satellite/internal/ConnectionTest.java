@@ -249,7 +249,7 @@ class ConnectionTest {
     void oversizedJoinIsNotStored() {
         greet(Frame.VERSION, "cluster", ID);
         connection.received(channel, message(new int[1000]));
-        assertEquals(List.of("failed: it sent a message that is too long for a join"), log);
+        assertEquals(List.of("failed: it sent an oversized request to join a process group"), log);
     }
 
     @Test

@@ -81,7 +81,7 @@ class SatelliteSettingsTest {
                 "edge.nodeid=1001 edge.address=10.0.0.7/24 | satellites.edge: address is \"10.0.0.7/24\", expected a network address with a prefix length from /16 to /30",
                 "edge.nodeid=9 edge.address=e[1-3] edge.count=4 | satellites.edge: count is \"4\", expected a number from 1 to 3",
                 "edge.nodeid=3 edge.address=10.1.0.9 | satellites.edge: nodeid 3 is already used by a node of the ring",
-                "edge.nodeid=65535 edge.count=2 edge.address=10.1.0.9 | satellites.edge: the last nodeid is 65536, expected at most 65535",
+                "edge.nodeid=65535 edge.count=2 edge.address=10.1.0.9 | satellites.edge: nodeid and count give the last satellite the id 65536, expected at most 65535",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.parents=a | satellites.edge: parents is \"a\", expected node ids",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_write=a., | satellites.edge: cmap_write is \"a.,\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_read=a.* | satellites.edge: cmap_read is \"a.*\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",

@@ -6,9 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /** One counter for each constant of an enum. One thread writes, and any thread may read. */
-@SuppressWarnings("EnumOrdinal")
-public // an array indexed by ordinal touches fewer cache lines than a map
-final class EnumCounters<E extends Enum<E>> {
+@SuppressWarnings("EnumOrdinal") // An array indexed by ordinal touches fewer cache lines than a map.
+public final class EnumCounters<E extends Enum<E>> {
     private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
 
     private final Class<E> kind;
