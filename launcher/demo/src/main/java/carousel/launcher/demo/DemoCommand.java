@@ -108,7 +108,7 @@ public final class DemoCommand implements Callable<Integer> {
         boolean onScreen = interactive && !isDumb(System.getenv("TERM")) && terminal.open();
         DemoView view = onScreen ? terminal : new PlainView(System.out);
         DemoKeys keys = new DemoKeys(
-                new InputStreamReader(System.in, StandardCharsets.UTF_8), onScreen, () -> System.exit(status));
+                new InputStreamReader(System.in, StandardCharsets.UTF_8), onScreen, this::exitOnCtrlC);
         if (interactive && !onScreen && end.getCount() > 0) {
             System.out.println("keys (press Enter after each): " + DemoKeys.HELP);
         }
@@ -167,5 +167,11 @@ public final class DemoCommand implements Callable<Integer> {
                 && !interrupted
                 && System.nanoTime() - beginNanos < TimeUnit.MILLISECONDS.toNanos(CLOSING_MILLIS));
         return closing;
+    }
+
+    /** Restores the terminal before the exit, because JLine's shutdown hook would close it during the restoration. */
+    private void exitOnCtrlC() {
+        terminal.restore();
+        System.exit(status);
     }
 }
