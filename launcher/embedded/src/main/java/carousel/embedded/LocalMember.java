@@ -40,9 +40,8 @@ final class LocalMember {
                     .filter(member -> member.name().equals(wanted))
                     .findFirst()
                     .map(member -> new LocalMember(member, null))
-                    .orElseThrow(() -> new IllegalStateException(
-                            "The local address " + wanted + " is not the first address of any member,"
-                                    + " expected one of " + all + "."));
+                    .orElseThrow(() -> new IllegalStateException("The local address " + wanted
+                            + " is not the first address of any member," + " expected one of " + all + "."));
         }
         List<Member> localMembers =
                 members.stream().filter(member -> isLocal(member.name())).toList();

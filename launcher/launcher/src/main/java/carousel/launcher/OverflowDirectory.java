@@ -52,8 +52,11 @@ final class OverflowDirectory {
         try {
             Files.createSymbolicLink(link, created);
         } catch (IOException e) {
-            LOGGER.debug("Cannot link to the temporary directory {} from the state directory, so it will not be"
-                    + " cleaned up if the node is killed", created, e);
+            LOGGER.debug(
+                    "Cannot link to the temporary directory {} from the state directory, so it will not be"
+                            + " cleaned up if the node is killed",
+                    created,
+                    e);
         }
         return created;
     }

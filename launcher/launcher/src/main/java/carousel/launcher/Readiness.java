@@ -35,8 +35,9 @@ final class Readiness {
         boolean ready = event.getType() == ServiceEvent.REGISTERED || event.getType() == ServiceEvent.MODIFIED;
         // Run after the queued log lines, so that the startup log is complete when the file appears.
         Futures.logFailure(
-                NodeLog.process().runAfterQueuedLines(() -> updateFile(ready)), LOGGER, "Updating the readiness file"
-                        + " in the state directory");
+                NodeLog.process().runAfterQueuedLines(() -> updateFile(ready)),
+                LOGGER,
+                "Updating the readiness file" + " in the state directory");
     }
 
     private void updateFile(boolean ready) {

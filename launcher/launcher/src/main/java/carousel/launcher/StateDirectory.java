@@ -140,8 +140,11 @@ final class StateDirectory implements AutoCloseable {
         try {
             Path directory = overflow.path();
             if (writeProblem == null) {
-                LOGGER.info("The state directory {} is almost full, so the node keeps its working files,"
-                        + " such as the OSGi bundle cache, in {} instead.", path, directory);
+                LOGGER.info(
+                        "The state directory {} is almost full, so the node keeps its working files,"
+                                + " such as the OSGi bundle cache, in {} instead.",
+                        path,
+                        directory);
             } else {
                 LOGGER.warn(
                         "The state directory {} is not writable: {}. Until it stops, the node keeps its working files,"

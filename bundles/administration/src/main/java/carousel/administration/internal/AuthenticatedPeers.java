@@ -190,8 +190,11 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
                 : null;
         if (message == null) {
             if (warnedNodes.add(sender.nodeId())) {
-                LOG.warn("Member {} of the group {} does not have this node's key and is ignored; give all nodes the"
-                        + " same administration key", sender, GROUP);
+                LOG.warn(
+                        "Member {} of the group {} does not have this node's key and is ignored; give all nodes the"
+                                + " same administration key",
+                        sender,
+                        GROUP);
             }
             return;
         }

@@ -49,7 +49,8 @@ public interface CpgSession extends AutoCloseable {
      */
     default CompletableFuture<Void> multicastToObservers(ByteBuffer message) {
         return CompletableFuture.failedFuture(new CorosyncException(
-                CorosyncStatus.NOT_SUPPORTED, "Only a participant of an internal group can send to the group's observers."));
+                CorosyncStatus.NOT_SUPPORTED,
+                "Only a participant of an internal group can send to the group's observers."));
     }
 
     /**

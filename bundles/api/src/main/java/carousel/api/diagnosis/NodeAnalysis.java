@@ -146,8 +146,8 @@ final class NodeAnalysis {
                     diagnosis.localNodeId(),
                     List.of(),
                     Finding.NO_LINK,
-                    "Failover uses Corosync's timing, because fast failover is not available on " + Diagnosis.describe(failover.legacyMembers())
-                            + "."));
+                    "Failover uses Corosync's timing, because fast failover is not available on "
+                            + Diagnosis.describe(failover.legacyMembers()) + "."));
         }
     }
 }

@@ -58,8 +58,8 @@ public interface Votequorum {
      * @param nodeId the node, or 0 for this node; the future fails with NOT_EXIST if the node is unknown
      */
     default CompletableFuture<byte[]> extraInformation(int nodeId) {
-        return CompletableFuture.failedFuture(
-                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This Votequorum implementation does not support extra information."));
+        return CompletableFuture.failedFuture(new CorosyncException(
+                CorosyncStatus.NOT_SUPPORTED, "This Votequorum implementation does not support extra information."));
     }
 
     /**
@@ -70,8 +70,8 @@ public interface Votequorum {
      *     it exceeds 4096 bytes
      */
     default CompletableFuture<Void> setExtraInformation(byte[] information) {
-        return CompletableFuture.failedFuture(
-                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This Votequorum implementation does not support extra information."));
+        return CompletableFuture.failedFuture(new CorosyncException(
+                CorosyncStatus.NOT_SUPPORTED, "This Votequorum implementation does not support extra information."));
     }
 
     /**

@@ -140,8 +140,10 @@ public final class KnetComponent implements KnetFactory {
             try {
                 handle.loop().execute(() -> handle.useProviders(providers()));
             } catch (RejectedExecutionException e) {
-                LOG.debug("A new transport, crypto or compression provider is not used, because the event loop"
-                        + " has stopped", e);
+                LOG.debug(
+                        "A new transport, crypto or compression provider is not used, because the event loop"
+                                + " has stopped",
+                        e);
             }
         }
     }

@@ -76,8 +76,10 @@ class ReportsTest {
         TestNode one = start(1, KEY, 2);
         TestNode two = start(2, null, 1);
         clock.runMillis(5000);
-        assertLog(one, "WARN rx: host: 2 does not encrypt its packets, and this node does encrypt"
-                + " (source address 10.0.0.2");
+        assertLog(
+                one,
+                "WARN rx: host: 2 does not encrypt its packets, and this node does encrypt"
+                        + " (source address 10.0.0.2");
         assertLog(two, "WARN rx: host: 1 seems to encrypt its packets, and this node does not (source address 10.0");
     }
 

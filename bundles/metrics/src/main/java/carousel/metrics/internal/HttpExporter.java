@@ -55,8 +55,11 @@ final class HttpExporter implements AutoCloseable {
                             port,
                             e.getMessage());
                 } else { // the former default port is often taken by ClusterLabs' exporter
-                    LOG.info("Cannot also serve metrics on port {}, the default of earlier releases: {}."
-                            + " The main metrics port is not affected.", port, e.getMessage());
+                    LOG.info(
+                            "Cannot also serve metrics on port {}, the default of earlier releases: {}."
+                                    + " The main metrics port is not affected.",
+                            port,
+                            e.getMessage());
                 }
             }
         }

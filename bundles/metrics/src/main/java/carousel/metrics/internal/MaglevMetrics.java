@@ -98,7 +98,10 @@ final class MaglevMetrics {
                     "Packets lost to receive overruns or send failures",
                     "direction"),
             counter(IO + "batches", "batches", "Batches of packets read"),
-            gauge(PREFIX + "epoch", "epoch", "Number of changes to the load balancer's state that the nodes have agreed on"));
+            gauge(
+                    PREFIX + "epoch",
+                    "epoch",
+                    "Number of changes to the load balancer's state that the nodes have agreed on"));
 
     private MaglevMetrics() {}
 

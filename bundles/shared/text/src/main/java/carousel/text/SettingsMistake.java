@@ -12,10 +12,15 @@ enum SettingsMistake {
             "has a ${env:...} whose variable is not set, and is read as empty;"
                     + " set the variable, or give a default with ${env:NAME:-DEFAULT}"),
     TOO_LONG(true, "expands to more than " + ValueExpansion.MAX_VALUE_CHARS + " characters, and is used as written"),
-    FINAL_BACKSLASH(false, "ends with a backslash, but there is no next line to continue on, so the backslash stays in the value;"
-            + " write \\\\ for a backslash"),
-    NEEDLESS_ESCAPE(false, "has a backslash before punctuation, so the backslash is dropped; write \\\\ for a backslash"),
-    UNKNOWN_ESCAPE(false, "has a backslash that starts no known escape sequence, so the backslash stays in the value; write \\\\ for a backslash"),
+    FINAL_BACKSLASH(
+            false,
+            "ends with a backslash, but there is no next line to continue on, so the backslash stays in the value;"
+                    + " write \\\\ for a backslash"),
+    NEEDLESS_ESCAPE(
+            false, "has a backslash before punctuation, so the backslash is dropped; write \\\\ for a backslash"),
+    UNKNOWN_ESCAPE(
+            false,
+            "has a backslash that starts no known escape sequence, so the backslash stays in the value; write \\\\ for a backslash"),
     CONTROL_ESCAPE(
             false,
             "has an escape sequence, such as \\t, that is read as a control character;"

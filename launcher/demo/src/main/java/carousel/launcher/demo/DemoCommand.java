@@ -107,8 +107,8 @@ public final class DemoCommand implements Callable<Integer> {
                 .toList();
         boolean onScreen = interactive && !isDumb(System.getenv("TERM")) && terminal.open();
         DemoView view = onScreen ? terminal : new PlainView(System.out);
-        DemoKeys keys = new DemoKeys(
-                new InputStreamReader(System.in, StandardCharsets.UTF_8), onScreen, this::exitOnCtrlC);
+        DemoKeys keys =
+                new DemoKeys(new InputStreamReader(System.in, StandardCharsets.UTF_8), onScreen, this::exitOnCtrlC);
         if (interactive && !onScreen && end.getCount() > 0) {
             System.out.println("keys (press Enter after each): " + DemoKeys.HELP);
         }

@@ -96,8 +96,9 @@ class ViewTest {
                 ClosingBalance.of(List.of(closed("node1", RING, 0, 20), closed("node2", RING, 0, 0))),
                 "customers may still come");
         assertEquals(
-                new ClosingBalance(false, "the cluster is in 2 partitions; their copies of the account merge"
-                        + " when they reconnect"),
+                new ClosingBalance(
+                        false,
+                        "the cluster is in 2 partitions; their copies of the account merge" + " when they reconnect"),
                 ClosingBalance.of(List.of(closed("node1", RING, 0, 0), closed("node2", "another", 0, 0))));
         assertEquals(
                 "DIFFERENT at the end: [20 operations, balance 7, 0 operations, balance ?]",

@@ -92,7 +92,8 @@ final class JdkClasses {
             var unusedRules = ZoneId.systemDefault().getRules(); // reads tzdb.dat and /etc/localtime
             var unusedCipher = Cipher.getInstance("AES/CBC/NoPadding"); // reads the security settings and providers
         } catch (IOException | GeneralSecurityException | RuntimeException | LinkageError e) {
-            LOGGER.warn("The JDK's classes cannot be loaded in advance, so a stalled disk may stop the node: {}",
+            LOGGER.warn(
+                    "The JDK's classes cannot be loaded in advance, so a stalled disk may stop the node: {}",
                     e.toString());
         }
     }

@@ -42,8 +42,11 @@ final class MemoryContent implements Content {
             byte[] manifest = copies.read(JarFile.MANIFEST_NAME);
             return Arrays.equals(manifest, jar.getEntryAsBytes(JarFile.MANIFEST_NAME)) ? copies : null;
         } catch (IOException e) {
-            LoggerFactory.getLogger("MAIN").debug("Cannot copy {} into memory as a whole; copying its entries one by"
-                    + " one", jar.getFile(), e);
+            LoggerFactory.getLogger("MAIN")
+                    .debug(
+                            "Cannot copy {} into memory as a whole; copying its entries one by" + " one",
+                            jar.getFile(),
+                            e);
             return null;
         }
     }

@@ -57,6 +57,7 @@ public record ReleaseRule(Version first, String errorMessage, String remark) {
 
     /** Returns the warning to log when the file fails this check but is accepted anyway. */
     String warning() {
-        return "Corosync rejects this file since release " + first + ": " + errorMessage + (remark.isEmpty() ? "" : "; " + remark);
+        return "Corosync rejects this file since release " + first + ": " + errorMessage
+                + (remark.isEmpty() ? "" : "; " + remark);
     }
 }

@@ -52,8 +52,8 @@ public final class LocalHostSystem implements HostSystem {
         try {
             return JvmHostNames.withoutName(address);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("A local network address has an invalid length of "
-                    + address.getAddress().length + " bytes", e);
+            throw new IllegalStateException(
+                    "A local network address has an invalid length of " + address.getAddress().length + " bytes", e);
         }
     }
 

@@ -124,13 +124,15 @@ public record Votes(
                             + tally + ".");
         }
         if (tieBreaker != 0 && tieBreaker != nodeId && left == expected / 2) {
-            return new Outcome(false, "Quorum would hold, because the remaining half includes the tie breaker, node "
-                    + tieBreaker + ": " + tally + ".");
+            return new Outcome(
+                    false,
+                    "Quorum would hold, because the remaining half includes the tie breaker, node " + tieBreaker + ": "
+                            + tally + ".");
         }
         return new Outcome(
                 true,
-                "Quorum would be lost" + (downscale ? ", unless allow_downscale lowers the expected votes" : "")
-                        + ": " + tally + ".");
+                "Quorum would be lost" + (downscale ? ", unless allow_downscale lowers the expected votes" : "") + ": "
+                        + tally + ".");
     }
 
     /** Predicts the quorum of the current members under another configuration. */

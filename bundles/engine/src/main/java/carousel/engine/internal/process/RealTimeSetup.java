@@ -52,8 +52,10 @@ public final class RealTimeSetup {
         if (processors == 1) {
             // The event loop thread spins while a JIT compiler thread replaces code that it calls. With real-time
             // priority it would starve the compiler thread on the only CPU, and so stall the token.
-            LOG.info("Using priority {} instead of SCHED_RR, because real-time scheduling on a single CPU would starve"
-                    + " the JIT compiler", MIN_NICE);
+            LOG.info(
+                    "Using priority {} instead of SCHED_RR, because real-time scheduling on a single CPU would starve"
+                            + " the JIT compiler",
+                    MIN_NICE);
             setNice(MIN_NICE);
             return;
         }

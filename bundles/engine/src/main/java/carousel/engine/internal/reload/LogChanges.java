@@ -35,8 +35,10 @@ public final class LogChanges implements RunningConfiguration.Log {
             Futures.whenDone(applied, LOG, "Reporting the log change", (result, failure) -> {
                 if (failure != null) {
                     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-                    LOG.error("{}. The new logging settings are not applied, and the previous ones remain in"
-                            + " effect.", cause.getMessage());
+                    LOG.error(
+                            "{}. The new logging settings are not applied, and the previous ones remain in"
+                                    + " effect.",
+                            cause.getMessage());
                 }
             });
             return;

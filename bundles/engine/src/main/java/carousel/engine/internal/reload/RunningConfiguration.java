@@ -168,8 +168,8 @@ public final class RunningConfiguration {
         CryptoSettings next = change.next().knet().crypto();
         CryptoChange ready = cryptoChange;
         if (ready != null && !Objects.equals(next, ready.next())) {
-            throw new IllegalArgumentException("The previous key change has not finished on all nodes yet; reload"
-                    + " again later");
+            throw new IllegalArgumentException(
+                    "The previous key change has not finished on all nodes yet; reload" + " again later");
         }
         if (ready == null) {
             if (!Objects.equals(next, change.running().knet().crypto())) {
@@ -315,8 +315,9 @@ public final class RunningConfiguration {
             NodeConfiguration peer = after.get(link.nodeId());
             if (peer != null && link.nodeId() != change.next().local().nodeId()) {
                 changeLink(change, link, before.get(link.nodeId()), peer, undo);
-            // Removed nodes are skipped. So is this node, because its sockets open and close together with the links to
-            // its peers.
+                // Removed nodes are skipped. So is this node, because its sockets open and close together with the
+                // links to
+                // its peers.
             }
         }
     }

@@ -179,7 +179,8 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         try {
             writeAndSync(file, bytes.duplicate());
         } catch (IOException e) {
-            LOG.debug("Cannot overwrite {} in place, so it is replaced with a new file: {}", file, FileErrors.reason(e));
+            LOG.debug(
+                    "Cannot overwrite {} in place, so it is replaced with a new file: {}", file, FileErrors.reason(e));
             replace(bytes);
         }
         durable = ringSequence;
@@ -225,8 +226,10 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            LOG.warn("{}. The file keeps a higher ring sequence that was reserved in advance, so the node skips"
-                    + " some sequence numbers at its next start", e.getMessage());
+            LOG.warn(
+                    "{}. The file keeps a higher ring sequence that was reserved in advance, so the node skips"
+                            + " some sequence numbers at its next start",
+                    e.getMessage());
         }
     }
 }

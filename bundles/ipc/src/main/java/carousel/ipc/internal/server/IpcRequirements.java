@@ -99,8 +99,9 @@ public final class IpcRequirements {
             }
             return "Netty's native epoll library is not available (" + cause + ").";
         }
-        return loop instanceof NettyEventLoop ? null : "the node's event loop is not based on Netty, which the client"
-                + " sockets require.";
+        return loop instanceof NettyEventLoop
+                ? null
+                : "the node's event loop is not based on Netty, which the client" + " sockets require.";
     }
 
     /**

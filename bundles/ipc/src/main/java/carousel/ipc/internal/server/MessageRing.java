@@ -117,7 +117,8 @@ final class MessageRing implements AutoCloseable {
         int read = (int) INTS.getAcquire(header, READ_POINT);
         surfaceFaults();
         if (read < 0 || read >= words) {
-            throw new ProtocolException("the read index in its shared memory ring buffer is " + read + ", expected 0 to " + (words - 1));
+            throw new ProtocolException(
+                    "the read index in its shared memory ring buffer is " + read + ", expected 0 to " + (words - 1));
         }
         if (freeBytes(read) < length + CHUNK_MARGIN_BYTES) {
             return false;

@@ -119,8 +119,8 @@ public final class Reassembly {
     private ReassemblyBuffer at(int index) {
         ReassemblyBuffer buffer = buffers[index];
         if (buffer == null) {
-            throw new IllegalStateException("No reassembly buffer at index " + index + ", although " + count
-                    + " are in use.");
+            throw new IllegalStateException(
+                    "No reassembly buffer at index " + index + ", although " + count + " are in use.");
         }
         return buffer;
     }

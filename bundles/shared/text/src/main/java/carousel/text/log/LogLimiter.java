@@ -29,7 +29,8 @@ public final class LogLimiter {
         maxIntervalNanos = maxInterval.toNanos();
         if (minIntervalNanos <= 0 || maxIntervalNanos < minIntervalNanos) {
             throw new IllegalArgumentException(
-                    "The minimum log interval must be positive and not above the maximum, but they are " + minInterval + " and " + maxInterval);
+                    "The minimum log interval must be positive and not above the maximum, but they are " + minInterval
+                            + " and " + maxInterval);
         }
     }
 

@@ -49,7 +49,8 @@ final class GroupWatch implements GroupListener {
     void run(PrintStream out) throws CommandFailure, InterruptedException {
         try (CpgSession session = cpg.join(group, this)) {
             Responses.await(
-                    session.joined(), "Joining the group did not complete within " + Responses.TIMEOUT_SECONDS + " seconds.");
+                    session.joined(),
+                    "Joining the group did not complete within " + Responses.TIMEOUT_SECONDS + " seconds.");
             long seen = 0;
             while (seen < count) {
                 Line line = lines.take();

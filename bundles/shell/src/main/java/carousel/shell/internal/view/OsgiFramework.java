@@ -99,8 +99,8 @@ public final class OsgiFramework implements Framework {
                 context.ungetService(reference);
             }
         } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException("The framework reported an invalid service filter, although none was"
-                    + " given.", e);
+            throw new IllegalStateException(
+                    "The framework reported an invalid service filter, although none was" + " given.", e);
         }
     }
 

@@ -58,8 +58,8 @@ final class QuarantinedPeers {
 
     private void logQuarantine(QuarantinedNode node) {
         String cause = node.reason() == Reason.SLOW
-                ? "its slow, lossy or broken paths delayed the ring (path from this node: " + peers.describePath(node.nodeId())
-                        + ")"
+                ? "its slow, lossy or broken paths delayed the ring (path from this node: "
+                        + peers.describePath(node.nodeId()) + ")"
                 : "it lost contact with the majority repeatedly";
         faults.add(
                 node.nodeId(),

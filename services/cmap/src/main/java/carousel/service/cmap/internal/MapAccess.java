@@ -121,8 +121,10 @@ final class MapAccess implements Cmap {
 
     private CompletableFuture<Void> clear(String key) {
         if (!key.startsWith(CLEAR)) {
-            throw new CorosyncException(CorosyncStatus.ACCESS, "The key " + key + " cannot be written. The stats map"
-                    + " is read-only, except for the keys that clear statistics.");
+            throw new CorosyncException(
+                    CorosyncStatus.ACCESS,
+                    "The key " + key + " cannot be written. The stats map"
+                            + " is read-only, except for the keys that clear statistics.");
         }
         String name = key.substring(CLEAR.length());
         if (!CLEAR_NAMES.contains(name)) {

@@ -80,8 +80,11 @@ final class ArmedMarker {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
             files.forEach(markers::add);
         } catch (IOException | DirectoryIteratorException e) {
-            LOG.warn("Cannot search {} for the file that shows whether the previous process left the watchdog armed:"
-                    + " {}", directory, FileErrors.reason(e));
+            LOG.warn(
+                    "Cannot search {} for the file that shows whether the previous process left the watchdog armed:"
+                            + " {}",
+                    directory,
+                    FileErrors.reason(e));
         }
         return markers;
     }

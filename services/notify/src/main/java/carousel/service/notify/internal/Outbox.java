@@ -121,8 +121,11 @@ final class Outbox implements AutoCloseable {
                 && queued.program().equals(program));
         if (!isFeedbackLogged) {
             isFeedbackLogged = true;
-            log.info("The receiver {} runs the client {} when it handles an event. To avoid a loop, the receiver is not notified when that"
-                    + " client connects to the node.", name, program);
+            log.info(
+                    "The receiver {} runs the client {} when it handles an event. To avoid a loop, the receiver is not notified when that"
+                            + " client connects to the node.",
+                    name,
+                    program);
         }
     }
 

@@ -56,8 +56,8 @@ final class SnmpReceiver implements Receiver {
             SnmpConstants.usmStatsUnknownUserNames, "it does not know snmp.user under the manager's engine id",
             SnmpConstants.usmStatsWrongDigests, "snmp.authentication is wrong",
             SnmpConstants.usmStatsDecryptionErrors, "snmp.privacy is wrong",
-            SnmpConstants.usmStatsUnsupportedSecLevels, "the manager has no authentication or privacy settings for"
-                    + " snmp.user");
+            SnmpConstants.usmStatsUnsupportedSecLevels,
+                    "the manager has no authentication or privacy settings for" + " snmp.user");
 
     private final NotifySettings.Manager manager;
     private final NotifySettings.Snmp settings;
@@ -76,7 +76,9 @@ final class SnmpReceiver implements Receiver {
         // Log this node's engine id only for SNMPv3 traps. Informs use the manager's engine id instead, which is
         // discovered automatically (RFC 3414, 1.5.1 and 4).
         if (settings.user() != null && !settings.isInform()) {
-            LOG.info("SNMP version 3: this node's SNMP engine id is 0x{}", HexFormat.of().formatHex(engineId));
+            LOG.info(
+                    "SNMP version 3: this node's SNMP engine id is 0x{}",
+                    HexFormat.of().formatHex(engineId));
         }
     }
 

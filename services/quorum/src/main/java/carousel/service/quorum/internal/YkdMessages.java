@@ -91,7 +91,9 @@ final class YkdMessages {
         for (int i = 0; isValid && i < ambiguous; i++) {
             isValid = hasValidEntries(message, AMBIGUOUS_OFFSET + i * SESSION_LENGTH);
         }
-        return isValid ? null : "a list of members or sessions in the message has more than " + MAX_ENTRIES + " entries";
+        return isValid
+                ? null
+                : "a list of members or sessions in the message has more than " + MAX_ENTRIES + " entries";
     }
 
     private static boolean hasValidEntries(ByteBuffer message, int offset) {

@@ -122,7 +122,8 @@ public final class SamComponent implements Sam {
             loop.call(() -> supervisor.stopAll(SHUTDOWN_TIMEOUT_MILLIS))
                     .get(SHUTDOWN_TIMEOUT_MILLIS + 1000, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Some applications did not stop in time and will be killed by their guard processes: {}",
+            LOG.warn(
+                    "Some applications did not stop in time and will be killed by their guard processes: {}",
                     e.toString());
         }
     }

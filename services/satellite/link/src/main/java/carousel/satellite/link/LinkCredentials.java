@@ -117,8 +117,9 @@ public final class LinkCredentials {
         if (current == null) {
             LOG.error(
                     "{}: {} Correct this and reload the configuration.",
-                    role == LinkSecurity.Role.PARENT ? "This node cannot be a parent of satellites" : "No parent can"
-                            + " connect to this satellite",
+                    role == LinkSecurity.Role.PARENT
+                            ? "This node cannot be a parent of satellites"
+                            : "No parent can" + " connect to this satellite",
                     problem);
             listener.missing();
         } else {

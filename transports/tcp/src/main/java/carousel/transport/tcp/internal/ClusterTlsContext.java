@@ -40,7 +40,8 @@ final class ClusterTlsContext implements ConnectionSecurity {
         if (!problem.isEmpty() && !problem.equals(loggedProblem)) {
             LOG.error(
                     "transport: Links over tls stay down until the cluster key is available: {}"
-                            + " After fixing this, run corosync-cfgtool -R.", problem);
+                            + " After fixing this, run corosync-cfgtool -R.",
+                    problem);
         }
         loggedProblem = problem;
     }

@@ -36,8 +36,10 @@ final class DatagramReceiver extends ChannelInboundHandlerAdapter {
                 listener.received(buffer.view(content), datagram.sender());
             }
         } catch (RuntimeException e) {
-            LOGGER.error("transport: Dropped a packet from {}, because processing it failed unexpectedly.",
-                    datagram.sender(), e);
+            LOGGER.error(
+                    "transport: Dropped a packet from {}, because processing it failed unexpectedly.",
+                    datagram.sender(),
+                    e);
         } finally {
             datagram.release();
         }

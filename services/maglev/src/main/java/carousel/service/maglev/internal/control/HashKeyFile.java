@@ -64,8 +64,10 @@ final class HashKeyFile {
         } catch (NoSuchFileException e) {
             LOG.debug("{} does not exist yet", file);
         } catch (IOException e) {
-            LOG.warn("The hash key file {} cannot be read, so existing connections may move to other backends: {}",
-                    file, FileErrors.reason(e));
+            LOG.warn(
+                    "The hash key file {} cannot be read, so existing connections may move to other backends: {}",
+                    file,
+                    FileErrors.reason(e));
         }
         return null;
     }
@@ -79,8 +81,11 @@ final class HashKeyFile {
             Files.writeString(newFile, key + "\n");
             Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            LOG.warn("The hash key file {} cannot be written, so existing connections may move to other backends when"
-                    + " this node restarts: {}", file, FileErrors.reason(e));
+            LOG.warn(
+                    "The hash key file {} cannot be written, so existing connections may move to other backends when"
+                            + " this node restarts: {}",
+                    file,
+                    FileErrors.reason(e));
         }
     }
 }

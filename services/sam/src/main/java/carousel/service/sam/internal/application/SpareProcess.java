@@ -63,7 +63,9 @@ final class SpareProcess {
             input.write('\n');
             input.flush();
         } catch (IOException e) {
-            LOG.debug("The spare process exited before it was told to start the application", e); // the exit is detected separately
+            LOG.debug(
+                    "The spare process exited before it was told to start the application",
+                    e); // the exit is detected separately
         }
     }
 

@@ -125,14 +125,18 @@ final class SatelliteRights {
             throw denial(
                     "read",
                     key,
-                    isWithheld(key) ? "only a satellite with the cluster key may access secrets" : "add a prefix to cmap_read" + whereToGrant());
+                    isWithheld(key)
+                            ? "only a satellite with the cluster key may access secrets"
+                            : "add a prefix to cmap_read" + whereToGrant());
         }
     }
 
     private void checkWrite(String key) {
         if (startsWithAny(key, LOCAL_ONLY) || (key.startsWith("logging.") && key.endsWith("logfile"))) {
-            throw denial("write", key, "keys that name programs, files or recovery actions cannot be set from a"
-                    + " satellite");
+            throw denial(
+                    "write",
+                    key,
+                    "keys that name programs, files or recovery actions cannot be set from a" + " satellite");
         }
         if (isWithheld(key)) {
             throw denial("write", key, "only a satellite with the cluster key may access secrets");

@@ -116,8 +116,8 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
         AddressRule rule = AddressRule.of(section.text("address"));
         int count = section.number("count", rule.defaultCount(), Math.min(MAX_NUMBER, rule.maxCount()));
         if (first + count - 1 > MAX_NUMBER) {
-            throw new IllegalArgumentException(
-                    "nodeid and count give the last satellite the id " + (first + count - 1) + ", expected at most " + MAX_NUMBER);
+            throw new IllegalArgumentException("nodeid and count give the last satellite the id " + (first + count - 1)
+                    + ", expected at most " + MAX_NUMBER);
         }
         List<Integer> parents = parents(section.text("parents"));
         Satellite.Grants grants = new Satellite.Grants(prefixes(section, "cmap_read"), prefixes(section, "cmap_write"));
