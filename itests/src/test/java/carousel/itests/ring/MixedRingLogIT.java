@@ -43,7 +43,6 @@ class MixedRingLogIT {
     void form() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        // Adaptive failure detection logs additional lines, and reacts to a failed link before the daemon does.
         ring = new NamespaceRing(
                 directory,
                 2,
@@ -55,9 +54,7 @@ class MixedRingLogIT {
                 "--nodes",
                 "4",
                 "--slots",
-                "3,4",
-                "--set",
-                "totem.failure_detection=corosync");
+                "3,4");
     }
 
     @AfterEach

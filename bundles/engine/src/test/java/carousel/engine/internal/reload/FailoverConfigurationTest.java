@@ -19,6 +19,7 @@ class FailoverConfigurationTest {
     /** Returns three nodes with this effective token timeout and these keys in their file. */
     private static ClusterConfiguration with(long tokenMillis, Map<String, Integer> keys) {
         ClusterConfiguration base = Configurations.threeNodes(Path.of("state"));
+        base.keys().put("totem.failure_detection", "adaptive");
         keys.forEach((key, value) -> {
             base.keys().put(key, value.toString());
             base.map().put(key, new CmapValue.IntegerValue(CmapType.UINT32, value));
@@ -58,6 +59,11 @@ class FailoverConfigurationTest {
 
         assertEquals(FailoverSettings.OFF, FailoverConfiguration.forRing(configuration));
         assertFalse(FailoverConfiguration.forLinks(configuration).enabled());
+    }
+
+    @Test
+    void usesCorosyncsTimingByDefault() {
+        assertEquals(FailoverSettings.OFF, FailoverConfiguration.forRing(Configurations.threeNodes(Path.of("state"))));
     }
 
     @Test
