@@ -5,7 +5,7 @@ import org.osgi.annotation.versioning.ProviderType;
 /** The registration of a {@link ShutdownListener}. Its methods are thread-safe and do not block. */
 @ProviderType
 public interface CfgTrack extends AutoCloseable {
-    /** Removes the listener. If a shutdown vote is in progress, the listener counts as agreeing, even after a veto. */
+    /** Removes the listener. In a running shutdown vote, it then counts as agreeing, even if it has vetoed. */
     @Override
     void close();
 

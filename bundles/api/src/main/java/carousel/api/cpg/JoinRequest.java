@@ -58,7 +58,7 @@ public record JoinRequest(
         return new JoinRequest(group, executor, loop, newProcessId, currentRing);
     }
 
-    /** Returns a copy that reports the current ring to the listener immediately after its own join. */
+    /** Returns a copy with which the listener receives the current ring right after the session has joined. */
     public JoinRequest withCurrentRing() {
         return new JoinRequest(group, executor, loop, processId, true);
     }

@@ -18,7 +18,7 @@ public sealed interface Verdict {
             implements Verdict {}
 
     /**
-     * The plane responds on behalf of the virtual address, with an echo reply or a "packet too big" error.
+     * The load balancer responds on behalf of the virtual address, with an echo reply or a "packet too big" error.
      *
      * @param packet the response
      */

@@ -9,7 +9,7 @@ final class StartupProgress {
     private boolean complete;
 
     /**
-     * Creates a tracker that initially waits for the node itself.
+     * Creates a tracker that initially waits for the node's own startup to finish.
      *
      * @param componentsReady runs once, when all components have started and the ring may start
      * @param ready runs once, when startup is complete

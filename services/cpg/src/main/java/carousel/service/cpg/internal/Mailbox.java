@@ -41,7 +41,7 @@ final class Mailbox {
     /** Guarded by this. */
     private boolean closed;
 
-    /** The batch being delivered, or null if its remaining calls are discarded. Written with the lock held. */
+    /** The batch being delivered. Setting it to null, with the lock held, discards the rest of that batch. */
     private volatile @Nullable Batch current;
 
     /**
