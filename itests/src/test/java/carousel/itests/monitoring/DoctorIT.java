@@ -28,7 +28,15 @@ class DoctorIT {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        console = ConsoleRing.start(directory, 0, "--crypto", "aes256/sha256", "--set", "totem.failure_detection=adaptive", "--set", "totem.quarantine_time=600000");
+        console = ConsoleRing.start(
+                directory,
+                0,
+                "--crypto",
+                "aes256/sha256",
+                "--set",
+                "totem.failure_detection=adaptive",
+                "--set",
+                "totem.quarantine_time=600000");
         ring = console.ring();
         page = console.browser();
         Files.writeString(ring.node(1).deploy().resolveSibling("etc/carousel.notify.cfg"), "events = fault\n");

@@ -44,7 +44,14 @@ class FailoverIT {
     }
 
     private void start(int daemons) throws IOException, InterruptedException {
-        ring = new NamespaceRing(directory, daemons, 3 - daemons, "--set", "totem.failure_detection=adaptive", "--set", "totem.quarantine_time=600000");
+        ring = new NamespaceRing(
+                directory,
+                daemons,
+                3 - daemons,
+                "--set",
+                "totem.failure_detection=adaptive",
+                "--set",
+                "totem.quarantine_time=600000");
     }
 
     private void awaitLog(int nodeId, String text) throws InterruptedException {

@@ -43,18 +43,7 @@ class MixedRingLogIT {
     void form() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(
-                directory,
-                2,
-                1,
-                "--links",
-                "2",
-                "--token",
-                "2000",
-                "--nodes",
-                "4",
-                "--slots",
-                "3,4");
+        ring = new NamespaceRing(directory, 2, 1, "--links", "2", "--token", "2000", "--nodes", "4", "--slots", "3,4");
     }
 
     @AfterEach
