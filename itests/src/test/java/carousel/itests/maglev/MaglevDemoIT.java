@@ -49,7 +49,8 @@ class MaglevDemoIT {
         int before = Files.readString(output).length();
         demo.getOutputStream().write(key.getBytes(StandardCharsets.US_ASCII));
         demo.getOutputStream().flush();
-        Await.until("the demo answers to \"" + key + "\"", MaglevLab.TIMEOUT, () -> {
+        // The first wait includes the start of five JVMs, three of which compile the backend from its source.
+        Await.until("the demo answers to \"" + key + "\"", MaglevLab.TIMEOUT.multipliedBy(2), () -> {
             String printed = Files.readString(output).substring(before);
             if (!Pattern.compile(part).matcher(printed).find()) {
                 throw new IllegalStateException(printed);

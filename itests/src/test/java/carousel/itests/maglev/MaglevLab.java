@@ -186,6 +186,8 @@ final class MaglevLab {
                 "10.88.0.1" + number,
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx128m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 distribution.resolve("bundles") + "/*",
                 COMMANDS.resolve("MaglevBackend.java").toString(),
