@@ -212,14 +212,16 @@ class ConsoleIT {
         } else {
             TimeUnit.MINUTES.sleep(minutes);
         }
-        Browser.Memory after = page.memory();
-        System.out.println(before + " became " + after);
-        // The heap limit allows 70 bytes per view.
-        assertTrue(
-                after.heapBytes() < before.heapBytes() + 250_000
-                        && after.nodes() < before.nodes() + 100
-                        && after.listeners() < before.listeners() + 20,
-                before + " became " + after);
+        // A live update between the collection and the measurement leaves garbage. A leak would remain.
+        Await.untilAsserted("the page's memory returns to its earlier size", NamespaceRing.TIMEOUT, () -> {
+            Browser.Memory after = page.memory();
+            // The heap limit allows 70 bytes per view.
+            assertTrue(
+                    after.heapBytes() < before.heapBytes() + 250_000
+                            && after.nodes() < before.nodes() + 100
+                            && after.listeners() < before.listeners() + 20,
+                    before + " became " + after);
+        });
         page.awaitText("Quorate");
     }
 

@@ -133,7 +133,7 @@ class NotificationsIT {
         Path program = Files.writeString(directory.resolve("query"), "#!/bin/sh\nexec corosync-quorumtool -s\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         configure("command = " + program + "\n");
-        awaitLog("command runs corosync-quorum when it handles an event.");
+        awaitLog("command runs the client corosync-quorum when it handles an event.");
     }
 
     @Test
