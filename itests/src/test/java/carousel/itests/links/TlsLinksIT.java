@@ -8,6 +8,7 @@ import carousel.itests.configuration.ReloadRing;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,6 +78,7 @@ class TlsLinksIT {
 
     /** The killed node's host rejects new connections, so the others do not wait for the token timeout. */
     @Test
+    @Soak
     void recoversFromAKilledNodeAndACutLinkUnderLoad() throws Exception {
         start((unused, id) -> {}, "--set", OVER_TLS);
         awaitLinks("tls", NODES - 1);
@@ -134,6 +136,7 @@ class TlsLinksIT {
      * which is ten times the configured one.
      */
     @Test
+    @Soak
     void failsOverBetweenUdpAndTlsLinks() throws Exception {
         List<String> options =
                 new ArrayList<>(List.of("--links", "2", "--crypto", "aes256/sha256", "--token", "10000"));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -262,6 +263,7 @@ abstract class BalancerCluster {
     }
 
     @Test
+    @Soak
     void downloadsSurviveRestartOfAllBalancers() throws Exception {
         int[][] others = {{2, 3}, {1, 3}, {1, 2}};
         try (LongDownloads downloads = new LongDownloads(200)) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Injects network faults into three nodes, and checks how node 1 reports them. */
+@Soak
 class DoctorIT {
     private static final int FAULTS_FOUND = 2;
     private static final String SCRAPE = "import urllib.request as r;"
@@ -60,7 +61,6 @@ class DoctorIT {
     }
 
     @Test
-    @Soak
     void doctorNamesPartialFaultsAndMismatches() throws Exception {
         reportsOneWayAndLossyLinks();
         reportsADifferentConfiguration();

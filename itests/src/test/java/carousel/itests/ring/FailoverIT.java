@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests failover and quarantine on real networks, with and without Corosync daemons. The daemons have the lowest ids. All
  * rings have three nodes, a token timeout of 1000 + 650 ms and a consensus timeout of 1980 ms.
  */
+@Soak
 class FailoverIT {
     /** Corosync's token and consensus timeouts, less the time for which an idle ring holds the token. */
     private static final Duration COROSYNC_SCHEDULE = Duration.ofMillis(1650 + 1980 - 303);
@@ -115,7 +116,6 @@ class FailoverIT {
         assertFalse(ring.log(1).contains("Received message"), ring.log(1));
     }
 
-    @Soak
     @Test
     void evictsFlappingDaemonOnCorosyncsSchedule() throws Exception {
         start(1);
@@ -129,7 +129,6 @@ class FailoverIT {
     }
 
     /** The daemons are the victim's neighbours, and one is the representative. */
-    @Soak
     @Test
     void flappingNodeStaysAwayFromDaemonsUntilTheyNeedItsVote() throws Exception {
         start(2);
