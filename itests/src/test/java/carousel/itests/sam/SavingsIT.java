@@ -10,6 +10,7 @@ import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.SingleNodeCluster;
+import carousel.itests.fixture.Soak;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * tokens of other tests.
  */
 @Alone
+@Soak
 @Timeout(300)
 class SavingsIT {
     private static final int MEMBERS = 32;
