@@ -46,7 +46,10 @@ public final class VotingRing {
                     }
                 },
                 "--set",
-                "totem.token_coefficient=0");
+                "totem.token_coefficient=0",
+                // Votes depend on the exact sequence of rings, which fast eviction and quarantine change.
+                "--set",
+                "totem.failure_detection=corosync");
         running.addAll(shells.keySet());
     }
 

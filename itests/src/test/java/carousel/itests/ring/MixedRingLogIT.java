@@ -43,7 +43,21 @@ class MixedRingLogIT {
     void form() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(directory, 2, 1, "--links", "2", "--token", "2000", "--nodes", "4", "--slots", "3,4");
+        // Adaptive failure detection logs additional lines, and reacts to a failed link before the daemon does.
+        ring = new NamespaceRing(
+                directory,
+                2,
+                1,
+                "--links",
+                "2",
+                "--token",
+                "2000",
+                "--nodes",
+                "4",
+                "--slots",
+                "3,4",
+                "--set",
+                "totem.failure_detection=corosync");
     }
 
     @AfterEach

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  *
  * <p>The defaults suit fast tests: a token timeout of 1000 ms, a heartbeat every 100 ms, one link, no encryption, and
- * votequorum with one vote per node.
+ * votequorum with one vote per node. Quarantine is off, so that a node rejoins promptly however often a test isolates it.
  */
 public final class ClusterPlan {
     /** The system property that names the distribution directory, used if the plan specifies no bundles. */
@@ -56,6 +56,7 @@ public final class ClusterPlan {
         set("totem.transport", "knet");
         set("totem.token", "1000");
         set("totem.token_coefficient", "0");
+        set("totem.quarantine_time", "0");
         set("totem.crypto_cipher", "none");
         set("totem.crypto_hash", "none");
         set("quorum.provider", "corosync_votequorum");

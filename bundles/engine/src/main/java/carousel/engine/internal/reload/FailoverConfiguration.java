@@ -50,7 +50,7 @@ final class FailoverConfiguration {
     }
 
     private static boolean isAdaptive(ClusterConfiguration configuration) {
-        return "adaptive".equals(configuration.keys().get("totem.failure_detection"));
+        return !"corosync".equals(configuration.keys().get("totem.failure_detection"));
     }
 
     private static long baseTokenMillis(ClusterConfiguration configuration) {

@@ -3,6 +3,7 @@ package carousel.engine.internal.reload;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
@@ -19,7 +20,6 @@ class FailoverConfigurationTest {
     /** Returns three nodes with this effective token timeout and these keys in their file. */
     private static ClusterConfiguration with(long tokenMillis, Map<String, Integer> keys) {
         ClusterConfiguration base = Configurations.threeNodes(Path.of("state"));
-        base.keys().put("totem.failure_detection", "adaptive");
         keys.forEach((key, value) -> {
             base.keys().put(key, value.toString());
             base.map().put(key, new CmapValue.IntegerValue(CmapType.UINT32, value));
@@ -62,8 +62,12 @@ class FailoverConfigurationTest {
     }
 
     @Test
-    void usesCorosyncsTimingByDefault() {
-        assertEquals(FailoverSettings.OFF, FailoverConfiguration.forRing(Configurations.threeNodes(Path.of("state"))));
+    void adaptiveIsTheDefault() {
+        ClusterConfiguration explicit = with(3650, Map.of());
+        explicit.keys().put("totem.failure_detection", "adaptive");
+
+        assertEquals(FailoverConfiguration.forRing(explicit), FailoverConfiguration.forRing(with(3650, Map.of())));
+        assertTrue(FailoverConfiguration.forLinks(with(3650, Map.of())).enabled());
     }
 
     @Test
