@@ -119,7 +119,8 @@ class AdministrationIT {
         assertFails(
                 "deploy " + signed("1", Map.of("Import-Package", "com.example.absent")),
                 "node2: it does not resolve: nothing provides (osgi.wiring.package=com.example.absent)");
-        assertFalse(node(1).log().contains("bundle orders"), node(1)::log);
+        // The node logs the name and version of each bundle that it installs or starts.
+        assertFalse(node(1).log().contains("bundle orders 1.0.0"), node(1)::log);
     }
 
     private void failedStartRestoresEarlierVersion() throws Exception {
