@@ -119,6 +119,15 @@ class ClientsIT {
             return (line.contains("qb-") || line.contains("corosync_zerocopy")) && !line.contains("blackbox");
         }
 
+        /** Waits until the node has removed the files of earlier clients, which it does after they have exited. */
+        static ClientResources withoutClients() throws IOException, InterruptedException {
+            Await.until("the files of earlier clients are removed", TIMEOUT, () -> {
+                ClientResources now = now();
+                return now.files == 0 && now.mappings == 0;
+            });
+            return now();
+        }
+
         static ClientResources now() throws IOException, InterruptedException {
             Path process = Path.of("/proc", Long.toString(pid()));
             long files = run(NODE, "ls", "/dev/shm")
@@ -174,7 +183,7 @@ class ClientsIT {
     @Test
     @Order(1)
     void allLibraryCallsBehaveAsWithDaemon() throws Exception {
-        ClientResources before = ClientResources.now();
+        ClientResources before = ClientResources.withoutClients();
         ProgramRun daemon = api(DAEMON);
         assertEquals(0, daemon.status(), daemon::errors);
         assertTrue(daemon.output().contains("\nsam ended 0\n"), daemon::output);
@@ -239,7 +248,7 @@ class ClientsIT {
     @Test
     @Order(5)
     void killedClientsLeakNothingAndDoNotAffectOthers() throws Exception {
-        ClientResources before = ClientResources.now();
+        ClientResources before = ClientResources.withoutClients();
         GroupPeer witness = member(NODE, "storm");
         try {
             ProgramRun storm = misuse(NODE, "storm", "1000", "7");
@@ -263,7 +272,7 @@ class ClientsIT {
     @Test
     @Order(6)
     void servesTwoHundredConcurrentClients() throws Exception {
-        ClientResources before = ClientResources.now();
+        ClientResources before = ClientResources.withoutClients();
         GroupPeer witness = member(NODE, "calm");
         try (BackgroundRun crowd = beginMisuse(NODE, "crowd", "200")) {
             crowd.awaitText("together 200\n");
@@ -284,7 +293,7 @@ class ClientsIT {
     @Test
     @Order(7)
     void protocolViolationsDoNotAffectOtherClients() throws Exception {
-        ClientResources before = ClientResources.now();
+        ClientResources before = ClientResources.withoutClients();
         GroupPeer witness = member(NODE, "calm");
         Traffic traffic = witness.traffic(1);
         try {
@@ -315,7 +324,7 @@ class ClientsIT {
     @Test
     @Order(8)
     void disconnectsOnlyClientThatNeverReads() throws Exception {
-        ClientResources before = ClientResources.now();
+        ClientResources before = ClientResources.withoutClients();
         GroupPeer sender = member(DAEMON, "lazy");
         GroupPeer witness = member(NODE, "lazy");
         try (BackgroundRun lazy = beginMisuse(NODE, "lazy", "60")) {
@@ -346,7 +355,7 @@ class ClientsIT {
     @Test
     @Order(9)
     void admitsNonReadingSenderUpToMemoryLimit() throws Exception {
-        ClientResources before = ClientResources.now();
+        ClientResources before = ClientResources.withoutClients();
         GroupPeer witness = member(NODE, "calm");
         try (BackgroundRun deaf = beginMisuse(NODE, "deaf", "300")) {
             deaf.awaitText("got all 1\n");
@@ -366,7 +375,7 @@ class ClientsIT {
     @Test
     @Order(9)
     void admitsClientsThatReadOnlyAfterEachMessage() throws Exception {
-        ClientResources before = ClientResources.now();
+        ClientResources before = ClientResources.withoutClients();
         String printed = "messages 1\nshared 1\nlong 1\nlongest in one piece 1\ngot all 1\n";
         assertEquals(printed, misuse(NODE, "stubborn", "200", "1").output());
         List<BackgroundRun> all = new ArrayList<>();
@@ -395,7 +404,7 @@ class ClientsIT {
     @Order(10)
     void releasesMemoryOfClosedConnections() throws Exception {
         NodeMemory.heapInUseKilobytes(pid()); // the first query makes the JVM open a socket
-        ClientResources before = ClientResources.now();
+        ClientResources before = ClientResources.withoutClients();
         List<String> held = new ArrayList<>();
         long[] heapKilobytes = new long[4];
         long[] residentKilobytes = new long[4];
@@ -468,7 +477,7 @@ class ClientsIT {
             assertEquals(new ProgramRun(0, service + " 0\n", ""), raw(DAEMON, "type", service));
             assertEquals(new ProgramRun(0, service + " 0\n", ""), raw(NODE, "type", service));
         }
-        ClientResources before = ClientResources.now();
+        ClientResources before = ClientResources.withoutClients();
         ProgramRun daemon = api(DAEMON);
         assertEquals(daemon.output(), api(NODE).output());
         assertEquals(
