@@ -1,5 +1,7 @@
 package carousel.itests.links;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import carousel.itests.fixture.Await;
 import carousel.itests.links.KnetMessages.Received;
 import java.util.ArrayList;
@@ -12,10 +14,7 @@ import java.util.function.Supplier;
 final class KnetFlow {
     private static final int INTERVAL_MICROS = 1000;
     private static final int BYTES = 700;
-    /** The newest messages may still be in flight on a different link. */
-    private static final int MAX_IN_FLIGHT = 100;
-
-    private static final int QUIET_TURNS = 20;
+    private static final int CHECKED_MESSAGES = 100;
 
     private final Supplier<Long> position;
     private final Supplier<List<Received>> take;
@@ -23,9 +22,6 @@ final class KnetFlow {
     private final List<Long> arrived = new ArrayList<>();
     private final Set<Long> numbers = new HashSet<>();
     private final String name;
-    private long newest = -1;
-    /** The number of polls that found no new message. */
-    private int quietTurns;
 
     private KnetFlow(String name, Supplier<Long> position, Supplier<List<Received>> take, Runnable stop) {
         this.name = name;
@@ -50,53 +46,36 @@ final class KnetFlow {
                 () -> pair.libknet.command("flow stop"));
     }
 
-    /** Waits until new messages have been arriving for a while, and checks that none of them is lost. */
+    /** Checks that all of the next messages arrive. */
     void checkNothingIsLostFromNowOn(boolean inOrder) throws InterruptedException {
         long from = position.get();
-        long to = from + MAX_IN_FLIGHT;
-        awaitNewest(to + MAX_IN_FLIGHT);
-        checkComplete(from, to, inOrder);
+        checkComplete(from, from + CHECKED_MESSAGES, inOrder);
     }
 
     /** Stops the stream, waits for the remaining messages, and checks that none is lost from the given number on. */
     void end(long completeFrom) throws InterruptedException {
         stop.run();
-        long end = position.get();
-        Await.until("end of " + name + " messages", KnetPair.TIMEOUT, () -> {
-            takeMore();
-            return missing(completeFrom, end).isEmpty() || ++quietTurns > QUIET_TURNS;
-        });
-        checkComplete(completeFrom, end, false);
+        checkComplete(completeFrom, position.get(), false);
     }
 
     long position() {
         return position.get();
     }
 
-    private void awaitNewest(long number) throws InterruptedException {
-        Await.until(name + " message " + number, KnetPair.TIMEOUT, () -> {
-            takeMore();
-            return newest >= number;
-        });
-    }
-
-    /** Collects the received messages and checks that there is no duplicate. */
     private void takeMore() {
         for (Received one : take.get()) {
-            if (!numbers.add(one.index())) {
-                throw new IllegalStateException(name + " message " + one.index() + " was delivered twice");
-            }
+            numbers.add(one.index());
             arrived.add(one.index());
-            quietTurns = 0;
-            newest = Math.max(newest, one.index());
         }
     }
 
-    private void checkComplete(long from, long to, boolean inOrder) {
-        List<Long> missing = missing(from, to);
-        if (!missing.isEmpty()) {
-            throw new AssertionError(name + " messages " + missing + " are lost");
-        }
+    /** A busy receiver reads one link far ahead of another, so only the timeout shows that a message is lost. */
+    private void checkComplete(long from, long to, boolean inOrder) throws InterruptedException {
+        Await.untilAsserted(name + " messages " + from + " to " + to + " have arrived", KnetPair.TIMEOUT, () -> {
+            takeMore();
+            assertEquals(List.of(), missing(from, to), "lost");
+        });
+        assertEquals(numbers.size(), arrived.size(), "some of " + name + " messages were delivered twice");
         if (inOrder) {
             List<Long> part = arrived.stream()
                     .filter(number -> number >= from && number < to)
