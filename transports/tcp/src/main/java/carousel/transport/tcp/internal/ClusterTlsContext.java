@@ -47,8 +47,8 @@ final class ClusterTlsContext implements ConnectionSecurity {
     }
 
     @Override
-    public ClusterSecret ownKey() {
-        return keys.own();
+    public LinkKeys keys() {
+        return keys;
     }
 
     @Override

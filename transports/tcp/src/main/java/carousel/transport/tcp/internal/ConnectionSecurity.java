@@ -1,6 +1,5 @@
 package carousel.transport.tcp.internal;
 
-import carousel.api.crypto.ClusterSecret;
 import carousel.api.transport.LinkKeys;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
@@ -23,9 +22,9 @@ interface ConnectionSecurity {
     /** Sets the cluster keys that later calls of {@link #newHandler} and {@link #trustsPeer} use. */
     default void useKeys(LinkKeys keys) {}
 
-    /** Returns the key with which new connections authenticate this node. */
-    default ClusterSecret ownKey() {
-        return ClusterSecret.NONE;
+    /** Returns the keys that new connections use. */
+    default LinkKeys keys() {
+        return LinkKeys.NONE;
     }
 
     /** Returns whether the peer of a completed handshake used a key that is accepted now. */

@@ -1,7 +1,7 @@
 package carousel.transport.tcp.internal;
 
-import carousel.api.crypto.ClusterSecret;
 import carousel.api.loop.LoopTimer;
+import carousel.api.transport.LinkKeys;
 import carousel.text.log.Futures;
 import carousel.transport.tcp.internal.RejectionLog.Cause;
 import io.netty.buffer.ByteBuf;
@@ -36,8 +36,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     private final InetSocketAddress peer;
     private final @Nullable SslHandler tls;
 
-    /** The key with which this end authenticates itself on this connection. */
-    private final ClusterSecret ownKey;
+    /** The keys that this end uses and accepts in the handshake. */
+    private final LinkKeys handshakeKeys;
 
     private final LoopTimer deadline;
     private final ByteBuf greeting = Unpooled.buffer(Wire.GREETING_BYTES, Wire.GREETING_BYTES);
@@ -62,7 +62,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         this.channel = channel;
         this.peer = peer;
         this.tls = tls;
-        ownKey = owner.security().ownKey();
+        handshakeKeys = owner.security().keys();
         this.listener = listener;
         deadline = owner.loop().newTimer(this::deadlinePassed);
     }
@@ -151,12 +151,20 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
     /**
      * Closes the connection if either end uses a cluster key that is no longer valid. A pending handshake is aborted
-     * immediately. An open connection stays until its replacement is open or the handshake timeout has passed, so that
-     * a key change does not interrupt the ring.
+     * immediately, also if it would reject a key that is now accepted. An open connection stays until its replacement
+     * is open or the handshake timeout has passed, so that a key change does not interrupt the ring.
      */
     void checkKeys() {
-        boolean isValid = ownKey.equals(owner.security().ownKey()) && (!isOpen || isPeerTrusted());
-        if (isValid || isClosed || isOutdated) {
+        if (isClosed) {
+            return;
+        }
+        if (isOutdated) {
+            deadline.start(HANDSHAKE_TIMEOUT_NANOS); // This change may have aborted the handshake of the replacement.
+            return;
+        }
+        LinkKeys keys = owner.security().keys();
+        if (handshakeKeys.own().equals(keys.own())
+                && (isOpen ? isPeerTrusted() : handshakeKeys.accepted().containsAll(keys.accepted()))) {
             return;
         }
         ConnectionListener current = listener;

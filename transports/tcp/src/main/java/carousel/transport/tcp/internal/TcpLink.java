@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * The link to one peer. Each end opens a connection and sends on it. If a firewall lets only one of the two through,
  * both ends send on that one. A lost connection is replaced until the link is closed. It is always a new connection,
  * because the kernel's retry interval for an old one keeps growing.
+ *
+ * <p>A connection that may still work is used until its replacement is open, and is then read to its end. A TLS
+ * handshake can take seconds on a busy host, and the loss of a single ping can take a knet link down.
  */
 final class TcpLink implements TransportLink {
     /** The largest packet size that fits into the two-byte length field. */
@@ -37,6 +40,9 @@ final class TcpLink implements TransportLink {
     /** How long the link counts as up without a connection after a key change, while both ends reconnect. */
     static final long KEY_CHANGE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** How long connections are kept after the peer has stopped responding, in case it is only paused. */
+    static final long SILENCE_GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final Sockets sockets;
     private final EventLoop loop;
     private final TransportListener listener;
@@ -49,10 +55,10 @@ final class TcpLink implements TransportLink {
     /** The connection that this end has opened or is opening. */
     private @Nullable Connection outgoing;
 
-    /** The connection being opened after a key change. Once it is open, it replaces the outgoing connection. */
+    /** The connection being opened after a key change or a silence. Once open, it replaces the outgoing connection. */
     private @Nullable Connection replacement;
 
-    /** Delays the next attempt to open the replacement connection after a key change. */
+    /** Delays the next attempt to open the replacement connection. */
     private final LoopTimer replacementDelay;
 
     private boolean isOutgoingOpen;
@@ -67,6 +73,15 @@ final class TcpLink implements TransportLink {
 
     /** The connection that the peer has opened. */
     private @Nullable Connection incoming;
+
+    /** The peer's previous connection, on which packets may still be in flight. The peer closes it. */
+    private @Nullable Connection previousIncoming;
+
+    /** Aborts {@link #silentOutgoing} and {@link #silentIncoming} if they are still in use when it expires. */
+    private final LoopTimer silenceGrace;
+
+    private @Nullable Connection silentOutgoing;
+    private @Nullable Connection silentIncoming;
 
     /** Whether the last connection attempt was refused because the peer's port is closed. */
     private boolean isRefused;
@@ -94,6 +109,7 @@ final class TcpLink implements TransportLink {
         this.whenClosed = whenClosed;
         timer = loop.newTimer(this::restartOutgoing);
         replacementDelay = loop.newTimer(this::connectReplacement);
+        silenceGrace = loop.newTimer(this::abortSilentConnections);
     }
 
     void connect() {
@@ -120,7 +136,12 @@ final class TcpLink implements TransportLink {
         }
     }
 
-    /** Makes the connection with the new key the outgoing connection, whether or not it is open yet. */
+    /** Returns whether the outgoing connection is waiting for its replacement. */
+    boolean isReplacing() {
+        return replacement != null || replacementDelay.isRunning();
+    }
+
+    /** Makes the replacement the outgoing connection, whether or not it is open yet. */
     private void useReplacement() {
         outgoing = replacement;
         replacement = null;
@@ -189,7 +210,7 @@ final class TcpLink implements TransportLink {
 
         @Override
         public void outdated() {
-            if (isCurrent()) {
+            if (isCurrent() && !isReplacing()) {
                 connectReplacement();
             }
         }
@@ -197,6 +218,9 @@ final class TcpLink implements TransportLink {
         /** Closes the connections that use the old key, because the peer has rejected the new one. */
         @Override
         public void keyRejected() {
+            if (previousIncoming != null) {
+                previousIncoming.closeIfOutdated();
+            }
             if (incoming != null) {
                 incoming.closeIfOutdated();
             }
@@ -241,14 +265,22 @@ final class TcpLink implements TransportLink {
         }
     }
 
-    /** Adopts an incoming connection and closes the previous one, which the peer no longer uses. */
+    /** Adopts an incoming connection. The peer sends on the previous one until it sees that the new one is open. */
     ConnectionListener accept(Connection connection) {
-        Connection old = incoming;
+        if (incoming != null) {
+            closePreviousIncoming();
+            previousIncoming = incoming;
+        }
         incoming = connection;
+        return new Accepted(connection);
+    }
+
+    private void closePreviousIncoming() {
+        Connection old = previousIncoming;
+        previousIncoming = null;
         if (old != null) {
             old.close();
         }
-        return new Accepted(connection);
     }
 
     private final class Accepted implements ConnectionListener {
@@ -263,6 +295,9 @@ final class TcpLink implements TransportLink {
 
         @Override
         public void received(ByteBuffer packet) {
+            if (connection == silentIncoming) {
+                silentIncoming = null;
+            }
             packetReceived();
             listener.received(packet, remoteAddress);
         }
@@ -272,6 +307,8 @@ final class TcpLink implements TransportLink {
             if (connection == incoming) {
                 incoming = null;
                 reportIfDown(reason);
+            } else if (connection == previousIncoming) {
+                previousIncoming = null;
             }
         }
     }
@@ -298,13 +335,35 @@ final class TcpLink implements TransportLink {
 
     @Override
     public void reconnect() {
-        Connection old = incoming;
-        incoming = null;
-        if (old != null) {
-            old.abort();
+        if (isClosed) {
+            return;
         }
-        if (isOutgoingOpen) {
+        closePreviousIncoming();
+        silentIncoming = incoming;
+        silentOutgoing = isOutgoingOpen ? outgoing : null;
+        silenceGrace.start(SILENCE_GRACE_NANOS);
+        if (isOutgoingOpen && !isReplacing()) {
+            connectReplacement();
+        }
+    }
+
+    private void abortSilentConnections() {
+        Connection oldIncoming = silentIncoming;
+        Connection oldOutgoing = silentOutgoing;
+        silentIncoming = null;
+        silentOutgoing = null;
+        if (oldIncoming != null && oldIncoming == incoming) {
+            incoming = null;
+            oldIncoming.abort();
+        }
+        if (oldOutgoing == null || oldOutgoing != outgoing) {
+            return;
+        }
+        if (replacement == null) {
             restartOutgoing();
+        } else {
+            useReplacement();
+            oldOutgoing.abort();
         }
     }
 
@@ -369,7 +428,9 @@ final class TcpLink implements TransportLink {
         isReconnecting = false;
         isOutgoingOpen = false;
         timer.cancel();
+        silenceGrace.cancel();
         abortReplacement();
+        closePreviousIncoming();
         Connection oldOutgoing = outgoing;
         Connection oldIncoming = incoming;
         outgoing = null;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that both tcp and tls must pass, in addition to the general transport contract. */
 abstract class ConnectionContract extends TransportContract {
     private final TransportProvider provider;
-    private final NodeEventLoop loop;
+    final NodeEventLoop loop;
 
     ConnectionContract(TransportProvider provider) {
         this(provider, new NodeEventLoop());

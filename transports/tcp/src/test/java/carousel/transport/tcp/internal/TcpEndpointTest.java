@@ -229,8 +229,30 @@ class TcpEndpointTest {
         loop.advanceMillis(60_000);
         assertEquals(1, system.opened.size());
         link.reconnect();
-        assertTrue(system.opened.get(0).isAborted && incoming.connection.isAborted);
         assertEquals(2, system.opened.size());
+        loop.advanceMillis(TimeUnit.NANOSECONDS.toMillis(TcpLink.SILENCE_GRACE_NANOS));
+        assertTrue(system.opened.get(0).isAborted && incoming.connection.isAborted);
+        system.last().listener.opened();
+        send(link, 7, 7);
+        assertEquals(7, system.opened.get(1).sentBytes);
+    }
+
+    @Test
+    void pausedPeerCanRespondWithoutWaitingForAHandshake() {
+        TransportLink link = connected();
+        FakeConnection first = system.last();
+        Incoming incoming = incoming();
+        link.reconnect();
+        link.reconnect();
+        loop.advanceMillis(2_000);
+        incoming.listener.received(ByteBuffer.allocate(3));
+        send(link, 10, 10);
+        assertEquals(10, first.sentBytes);
+        system.last().listener.opened();
+        loop.advanceMillis(60_000);
+        assertEquals(2, system.opened.size());
+        assertTrue(first.isClosed);
+        assertFalse(first.isAborted || incoming.connection.isAborted || system.last().isAborted);
     }
 
     @Test
@@ -274,11 +296,22 @@ class TcpEndpointTest {
         TransportLink link = endpoint.connect(PEER);
         Incoming old = incoming();
         Incoming next = incoming();
-        assertTrue(old.connection.isClosed);
+        assertFalse(old.connection.isClosed, "packets may be in flight");
         old.listener.ended("late", false);
         send(link, 1, 1);
         assertEquals(1, next.connection.sentBytes);
         assertNull(listener.problems.poll());
+    }
+
+    @Test
+    void keepsAtMostOneReplacedIncomingConnection() {
+        TransportLink link = endpoint.connect(PEER);
+        Incoming first = incoming();
+        Incoming second = incoming();
+        incoming();
+        assertTrue(first.connection.isClosed);
+        link.close();
+        assertTrue(second.connection.isClosed);
     }
 
     @Test

@@ -21,6 +21,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -152,6 +154,60 @@ class TlsTransportTest extends ConnectionContract {
             }
         }
         assertEquals(List.of(), List.copyOf(here.problems));
+    }
+
+    /** One packet is sent in each iteration of the event loop, and so between any two steps of a handshake. */
+    @Test
+    void losesNoPacketDuringKeyChangesInQuickSuccession() throws Exception {
+        TransportEndpoint one = open("127.0.0.1", here);
+        TransportEndpoint other = open("127.0.0.2", there);
+        TransportLink link = connect(one, other);
+        awaitDelivery(link);
+        AtomicInteger sent = new AtomicInteger();
+        AtomicBoolean isSending = new AtomicBoolean(true);
+        run(() -> {
+            there.packets.clear();
+            sendContinuously(link, sent, isSending);
+            return null;
+        });
+        for (int old = 1; old <= 3; old++) {
+            for (int[] phase : new int[][] {{old, old + 1}, {old + 1, old}, {old + 1, old + 1}}) {
+                useKeys(one, phase[0], phase[1]);
+                useKeys(other, phase[0], phase[1]);
+            }
+        }
+        TcpLink tcpLink = (TcpLink) link;
+        await("the connection is replaced", () -> !tcpLink.isReplacing());
+        isSending.set(false);
+        await(
+                "all packets arrive",
+                () -> there.packets.stream()
+                                .filter(packet -> packet.bytes().remaining() == 2)
+                                .count()
+                        == sent.get());
+    }
+
+    private void sendContinuously(TransportLink link, AtomicInteger sent, AtomicBoolean isSending) {
+        if (isSending.get()) {
+            link.send(ByteBuffer.allocate(2), 2);
+            sent.incrementAndGet();
+            loop.newTimer(() -> sendContinuously(link, sent, isSending)).start(1);
+        }
+    }
+
+    @Test
+    void pendingHandshakeDoesNotRejectAKeyThatIsNowAccepted() throws Exception {
+        TransportEndpoint one = open("127.0.0.1", here);
+        TransportEndpoint other = open("127.0.0.2", there);
+        TransportLink link = run(() -> {
+            TransportLink made = one.connect(other.localAddress());
+            one.useKeys(new LinkKeys(key(1), key(2)));
+            other.useKeys(new LinkKeys(key(2), key(1)));
+            other.connect(one.localAddress());
+            return made;
+        });
+        awaitDelivery(link);
+        assertFalse(here.problems.contains("unreachable: " + Cause.WRONG_KEY.description()), here.problems::toString);
     }
 
     @Test
