@@ -25,8 +25,8 @@ public interface Connectivity {
     default void configure(ConnectivitySettings settings) {}
 
     /**
-     * Pings all peers because a path may have failed. A peer that does not respond is then pinged every 100 ms. Each
-     * link gets at most one ping per 100 ms from this method, so it can be called often.
+     * Pings all peers because a path may have failed. A peer that does not respond is then pinged every 100 ms. The
+     * method can be called often: it pings a link at most every 100 ms, and less often in a large cluster.
      */
     default void probeAll() {}
 
@@ -54,14 +54,18 @@ public interface Connectivity {
         return 0;
     }
 
-    /** Returns the shortest of the last four round-trip times on the route in use, or 0 if none is known. */
+    /**
+     * Returns the shortest of the last four round-trip times on the route in use, or 0 if none is known. It excludes the
+     * time for which this node or a capable peer is known to have been waiting for a CPU.
+     */
     default long roundTripNanos(int hostId) {
         return 0;
     }
 
     /**
      * Returns the share of the last 32 pings on the route in use that got no response, from 0 to 100. A loss of 30 % in
-     * each direction gives 51. An outage stops counting as loss when it ends.
+     * each direction gives 51. Pings after the newest answered one count as silence, so a pause of either node is
+     * not loss. Neither is an outage of ten or more pings, once it has ended.
      */
     default int lossPercent(int hostId) {
         return 0;
@@ -69,6 +73,15 @@ public interface Connectivity {
 
     /** Returns the time since the event loop last ran over 200 ms late, or {@link Long#MAX_VALUE} if it never did. */
     default long sinceOwnPauseNanos() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns the time since a planned change last kept this node from reaching a peer. The result is 0 from the change
+     * until the peer responds again, and {@link Long#MAX_VALUE} if there was none. A planned change is the removal of a
+     * provider on this node, or the closing of the last working link by either node.
+     */
+    default long sincePlannedOutageNanos(int hostId) {
         return Long.MAX_VALUE;
     }
 

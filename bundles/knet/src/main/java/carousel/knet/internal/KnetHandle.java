@@ -146,6 +146,7 @@ public final class KnetHandle implements Knet {
             linkStates.rediscoverMtus();
         }
         endpoints.useProviders(providers.transports());
+        monitor.linksReopened();
         reportMissingProviders();
     }
 
@@ -240,6 +241,9 @@ public final class KnetHandle implements Knet {
             monitor.announceClosing(link);
         }
         linkStates.switchTo(link, enabled);
+        if (enabled) {
+            monitor.linksReopened();
+        }
     }
 
     @Override

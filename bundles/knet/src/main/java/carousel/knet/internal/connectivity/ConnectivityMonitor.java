@@ -87,7 +87,7 @@ public final class ConnectivityMonitor implements Connectivity {
 
     /** Runs the checks that accompany each heartbeat. */
     public void heartbeat() {
-        pauses.check(loop.nanoTime());
+        pauses.heartbeat(loop.nanoTime());
         if (announcementsLeft > 0) {
             announcementsLeft--;
             control.pingReachableHosts();
@@ -110,14 +110,21 @@ public final class ConnectivityMonitor implements Connectivity {
         long now = loop.nanoTime();
         pauses.check(now);
         long watchNanos = 2 * TimeUnit.MILLISECONDS.toNanos(settings.tokenMillis());
+        long roundNanos = prober.roundNanos();
+        boolean canSend = control.canSend();
         boolean isBusy = false;
         for (Host host : hosts.all()) {
+            if (!canSend) {
+                host.plannedOutage.begin(now);
+            } else if (host.plannedOutage.isActive() && hasWorkingRoute(host, now)) {
+                host.plannedOutage.end(now);
+            }
             long silenceNanos = host.silence.wallNanos(now);
             boolean isWatched = silenceNanos >= WATCH_FROM_NANOS
                     && (silenceNanos < watchNanos || now - requestNanos < REQUEST_NANOS);
             isBusy |= prober.tick(host, now, isWatched);
             isBusy |= router.tick(host, now, watchNanos);
-            reporter.observe(host, now, isWatched);
+            reporter.observe(host, now, isWatched, roundNanos);
         }
         if (reporter.tick(now) || isBusy) {
             wake();
@@ -128,10 +135,20 @@ public final class ConnectivityMonitor implements Connectivity {
         }
     }
 
+    private static boolean hasWorkingRoute(Host host, long now) {
+        PingHistory pings = host.routePings();
+        return host.isReachable() && pings != null && pings.isWorking(now);
+    }
+
     private void wake() {
         if (isEnabled() && !timer.isRunning()) {
             timer.start(TICK_NANOS);
         }
+    }
+
+    /** Returns the longest time that a packet which is processed now may have waited for a late event loop, or 0. */
+    public long backlogNanos(long now) {
+        return pauses.backlogNanos(now);
     }
 
     /** Pings back if a ping arrives on a link that is down, because the link may work again. */
@@ -152,14 +169,14 @@ public final class ConnectivityMonitor implements Connectivity {
      */
     public void relayedPingReceived(Host host) {
         if (!host.relay.isInUse()) {
-            prober.probe(host, loop.nanoTime());
+            prober.probe(host, loop.nanoTime(), TICK_NANOS);
             wake();
         }
     }
 
     /** Handles a pong from {@code host} that the node {@code via} has forwarded. */
-    public void relayedPongReceived(Host host, Host via, long pingNanos) {
-        router.pongReceived(host, via, loop.nanoTime(), pingNanos);
+    public void relayedPongReceived(Host host, Host via, long pingNanos, long backlogNanos) {
+        router.pongReceived(host, via, loop.nanoTime(), pingNanos, backlogNanos);
     }
 
     /** Stores a valid report. */
@@ -182,14 +199,35 @@ public final class ConnectivityMonitor implements Connectivity {
 
     /** Moves the traffic off a link that the peer is about to close. */
     public void closingReceived(Link link) {
+        beginOutageIfLast(link);
         router.closingReceived(link);
         wake();
     }
 
     /** Notifies the peer that a link is about to be closed while this node keeps running. */
     public void announceClosing(Link link) {
-        if (isEnabled() && link.host.isCapable()) {
+        if (!isEnabled()) {
+            return;
+        }
+        beginOutageIfLast(link);
+        if (link.host.isCapable()) {
             control.closing(link);
+        }
+    }
+
+    private void beginOutageIfLast(Link closing) {
+        if (closing.isUsable() && !closing.host.hasUsableLinkOtherThan(closing)) {
+            closing.host.plannedOutage.begin(loop.nanoTime());
+        }
+    }
+
+    /** Pings the peers that a planned change has cut off, because their links may just have been reopened. */
+    public void linksReopened() {
+        for (Host host : hosts.all()) {
+            if (isEnabled() && host.plannedOutage.isActive()) {
+                prober.probe(host, loop.nanoTime(), 0);
+                wake();
+            }
         }
     }
 
@@ -223,6 +261,7 @@ public final class ConnectivityMonitor implements Connectivity {
             control.pingReachableHosts();
         }
         settings = changed;
+        prober.configure(changed);
         reporter.configure(changed);
     }
 
@@ -232,11 +271,12 @@ public final class ConnectivityMonitor implements Connectivity {
             return;
         }
         long now = loop.nanoTime();
+        long gapNanos = now - requestNanos < REQUEST_NANOS ? prober.roundNanos() : TICK_NANOS;
         requestNanos = now;
         for (Host host : hosts.all()) {
             prober.checkLargePackets(host, now);
-            prober.probe(host, now);
-            router.probe(host, now);
+            prober.probe(host, now, gapNanos);
+            router.probe(host, now, gapNanos);
         }
         wake();
     }
@@ -274,7 +314,7 @@ public final class ConnectivityMonitor implements Connectivity {
     @Override
     public int lossPercent(int hostId) {
         PingHistory pings = pingsOf(hostId);
-        return pings == null ? 0 : pings.lossPercent(loop.nanoTime());
+        return pings == null ? 0 : pings.lossPercent();
     }
 
     private @Nullable PingHistory pingsOf(int hostId) {
@@ -285,6 +325,12 @@ public final class ConnectivityMonitor implements Connectivity {
     @Override
     public long sinceOwnPauseNanos() {
         return pauses.sinceLastNanos(checkedTime());
+    }
+
+    @Override
+    public long sincePlannedOutageNanos(int hostId) {
+        Host host = hosts.find(hostId);
+        return host == null ? Long.MAX_VALUE : host.plannedOutage.sinceNanos(loop.nanoTime());
     }
 
     @Override

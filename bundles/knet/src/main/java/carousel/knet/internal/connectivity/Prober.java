@@ -1,5 +1,6 @@
 package carousel.knet.internal.connectivity;
 
+import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.Knet;
 import carousel.api.knet.PeerKind;
 import carousel.knet.internal.link.ControlSender;
@@ -9,6 +10,7 @@ import carousel.knet.internal.link.LargePacketCheck;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
 import carousel.knet.internal.link.PingHistory;
+import java.util.concurrent.TimeUnit;
 
 /** Sends additional pings and full-size probes on links that may have failed (knet-connectivity 3, 7). */
 final class Prober {
@@ -18,9 +20,13 @@ final class Prober {
     /** A Corosync or older Carousel peer that has been silent for longer than this is assumed to be stopped. */
     private static final long STOPPED_NANOS = 60_000_000_000L;
 
+    /** Repeated probes of responsive peers are this far apart on average, whatever the size of the cluster. */
+    private static final long ROUND_NANOS_PER_PEER = 25_000_000L;
+
     private final HostTable hosts;
     private final LinkStates linkStates;
     private final ControlSender control;
+    private long tokenNanos;
 
     Prober(HostTable hosts, LinkStates linkStates, ControlSender control) {
         this.hosts = hosts;
@@ -28,14 +34,27 @@ final class Prober {
         this.control = control;
     }
 
-    /** Pings each link to a host once, unless it has just been pinged. */
-    void probe(Host host, long now) {
+    void configure(ConnectivitySettings settings) {
+        tokenNanos = TimeUnit.MILLISECONDS.toNanos(settings.tokenMillis());
+    }
+
+    /**
+     * Returns the interval between repeated probes of a peer that responds. It is at most a sixth of the token timeout,
+     * because it can delay the moment at which an isolated node notices the silence of its peers.
+     */
+    long roundNanos() {
+        return Math.max(
+                ConnectivityMonitor.TICK_NANOS, Math.min(ROUND_NANOS_PER_PEER * hosts.all().length, tokenNanos / 6));
+    }
+
+    /** Pings each link to a host once, unless it was pinged within {@code gapNanos}. */
+    void probe(Host host, long now, long gapNanos) {
         boolean canSend = false;
         for (int number = 0; number < Knet.MAX_LINKS; number++) {
             Link link = host.link(number);
             if (link != null && link.isEnabled()) {
                 canSend = true;
-                ping(link, now, ConnectivityMonitor.TICK_NANOS);
+                ping(link, now, gapNanos);
             }
         }
         if (!canSend || !host.isReachable()) {
@@ -97,10 +116,17 @@ final class Prober {
     /**
      * Returns whether extra pings may be used to bring a failed link to this host up within a few round trips. They are
      * not used while another link to the host works. They are also not used while Corosync or older Carousel peers run,
-     * because those peers recover their links more slowly, and the ring would stall until they have.
+     * because those peers recover their links more slowly, and the ring would stall until they have. A short
+     * planned outage is an exception, because both nodes are still in the ring.
      */
     boolean mayRecoverQuickly(Host host, long now) {
-        if (!host.isCapable() || host.activeCount() > 0) {
+        if (host.activeCount() > 0) {
+            return false;
+        }
+        if (host.plannedOutage.isYoungerThan(now, tokenNanos)) {
+            return true;
+        }
+        if (!host.isCapable()) {
             return false;
         }
         for (Host other : hosts.all()) {
@@ -129,7 +155,7 @@ final class Prober {
         }
         if (!link.isConnected()
                 || link.pings.isOverdue(now)
-                || link.pings.lossPercent(now) >= PingHistory.HIGH_LOSS_PERCENT) {
+                || link.pings.lossPercent() >= PingHistory.HIGH_LOSS_PERCENT) {
             check.abort(); // small packets are lost too, so size is not the cause
         } else if (check.countMiss(now, link.pings.timeoutNanos())) {
             if (check.hasFailed()) {

@@ -1,5 +1,6 @@
 package carousel.knet.internal.connectivity;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import carousel.api.knet.ConnectivitySettings;
@@ -52,7 +53,9 @@ final class Reporter {
         int fullRepetitions;
 
         long lastFullNanos;
+        long lastEntryNanos;
         boolean wasListening;
+        boolean wasWatched;
     }
 
     private final int nodeId;
@@ -104,24 +107,42 @@ final class Reporter {
      * Schedules a report about a host if its measurements have changed, and a complete report to that host if one is
      * due.
      *
-     * @param isWatched whether the host is silent. It is then reported continuously, because the other peers need to
-     *     know for how long
+     * @param isWatched whether the host is silent. It is then reported repeatedly, because the other peers need to know
+     *     for how long
+     * @param roundNanos the interval between those reports, except when the silence reaches the token timeout
      */
-    void observe(Host host, long now, boolean isWatched) {
+    void observe(Host host, long now, boolean isWatched, long roundNanos) {
         Progress progress = progressOf(host);
         long fingerprint = fingerprint(host, now);
-        if (isWatched || fingerprint != progress.fingerprint) {
+        if (isWatched != progress.wasWatched || fingerprint != progress.fingerprint) {
             progress.fingerprint = fingerprint;
+            progress.wasWatched = isWatched;
             progress.entryRepetitions = REPETITIONS;
+        } else if (isWatched && isSilenceDue(host, now, progress.lastEntryNanos, roundNanos)) {
+            progress.entryRepetitions = Math.max(1, progress.entryRepetitions);
         }
         boolean isListening = host.isCapable() && host.isReachable() && host.isResponding(now);
-        long periodNanos = Math.max(MIN_PERIOD_NANOS, PERIOD_PER_HOST_NANOS * (hosts.all().length + 1));
         if (isListening && !progress.wasListening) {
             progress.fullRepetitions = REPETITIONS;
-        } else if (host.isCapable() && progress.fullRepetitions == 0 && now - progress.lastFullNanos >= periodNanos) {
+        } else if (host.isCapable()
+                && progress.fullRepetitions == 0
+                && now - progress.lastFullNanos >= periodNanos(hosts)) {
             progress.fullRepetitions = 1;
         }
         progress.wasListening = isListening;
+    }
+
+    /** Returns the interval between complete reports to a peer. */
+    static long periodNanos(HostTable hosts) {
+        return Math.max(MIN_PERIOD_NANOS, PERIOD_PER_HOST_NANOS * (hosts.all().length + 1));
+    }
+
+    /** Rounds are counted from a fixed origin, so that all silent peers share one report. */
+    private boolean isSilenceDue(Host host, long now, long lastEntryNanos, long roundNanos) {
+        long tokenNanos = MILLISECONDS.toNanos(settings.tokenMillis());
+        long silenceNanos = host.silence.runningNanos(now);
+        return (silenceNanos >= tokenNanos && silenceNanos < tokenNanos * 4 / 3)
+                || Math.floorDiv(now, roundNanos) != Math.floorDiv(lastEntryNanos, roundNanos);
     }
 
     /** Sends the reports that are due. Returns whether more are pending. */
@@ -148,17 +169,15 @@ final class Reporter {
     }
 
     private void sendPending(long now) {
-        List<Report.Entry> all = new ArrayList<>();
         List<Report.Entry> changed = new ArrayList<>();
         List<Host> needAll = new ArrayList<>();
         List<Host> needChanges = new ArrayList<>();
         for (Host host : hosts.all()) {
             Progress progress = progressOf(host);
-            Report.Entry entry = entry(host, now);
-            all.add(entry);
             if (progress.entryRepetitions > 0) {
                 progress.entryRepetitions--;
-                changed.add(entry);
+                progress.lastEntryNanos = now;
+                changed.add(entry(host, now));
             }
             if (host.isCapable()) {
                 (progress.fullRepetitions > 0 ? needAll : needChanges).add(host);
@@ -168,7 +187,9 @@ final class Reporter {
                 progress.lastFullNanos = now;
             }
         }
-        send(needAll, all, now);
+        if (!needAll.isEmpty()) {
+            send(needAll, allEntries(now), now);
+        }
         if (senderRepetitions > 0 || !changed.isEmpty()) {
             send(needChanges, changed, now);
         }
@@ -192,11 +213,15 @@ final class Reporter {
 
     /** Returns this node's current measurements of its peers, which form its row of the connectivity matrix. */
     NodeReport snapshot(long now) {
+        return PeerReports.toNodeReport(nodeId, 0, sender(now), allEntries(now));
+    }
+
+    private List<Report.Entry> allEntries(long now) {
         List<Report.Entry> entries = new ArrayList<>();
         for (Host host : hosts.all()) {
             entries.add(entry(host, now));
         }
-        return PeerReports.toNodeReport(nodeId, 0, sender(now), entries);
+        return entries;
     }
 
     private Report.Sender sender(long now) {
@@ -219,7 +244,7 @@ final class Reporter {
                 links.add(new PathReport(
                         number,
                         link.state(now),
-                        link.pings.lossPercent(now),
+                        link.pings.lossPercent(),
                         NANOSECONDS.toMicros(link.pings.roundTripNanos()),
                         link.mtu.dataMtuBytes(),
                         link.dropsLargePackets()));
@@ -256,7 +281,7 @@ final class Reporter {
             bits <<= 5;
             if (link != null) {
                 PathState state = link.state(now);
-                boolean isLossy = state == PathState.UP && link.pings.lossPercent(now) >= PingHistory.HIGH_LOSS_PERCENT;
+                boolean isLossy = state == PathState.UP && link.pings.lossPercent() >= PingHistory.HIGH_LOSS_PERCENT;
                 bits |= 16 | state.ordinal() << 2 | (isLossy ? 2 : 0) | (link.dropsLargePackets() ? 1 : 0);
             }
         }

@@ -77,10 +77,10 @@ final class Router {
         return isRecent;
     }
 
-    /** Pings a host through its relay, if it has one. */
-    void probe(Host host, long now) {
+    /** Pings a host through its relay, if it has one and was not pinged within {@code gapNanos}. */
+    void probe(Host host, long now, long gapNanos) {
         Link firstHop = host.relay.firstHop();
-        if (firstHop != null && host.relay.pings().isIdleFor(now, ConnectivityMonitor.TICK_NANOS)) {
+        if (firstHop != null && host.relay.pings().isIdleFor(now, gapNanos)) {
             control.pingThrough(firstHop, host, now, true);
         }
     }
@@ -89,10 +89,10 @@ final class Router {
      * Handles a host's pong that the node {@code via} has relayed. After two timely pongs in a row, that node is used
      * as the relay to the host.
      */
-    void pongReceived(Host host, Host via, long now, long pingNanos) {
+    void pongReceived(Host host, Host via, long now, long pingNanos, long backlogNanos) {
         RelayPath relay = host.relay;
         Link firstHop = via.active(0);
-        if (!host.pongReceived(relay.pings(), now, pingNanos) || firstHop == null) {
+        if (!host.pongReceived(relay.pings(), now, pingNanos, backlogNanos) || firstHop == null) {
             return;
         }
         host.markCapable();
@@ -237,7 +237,7 @@ final class Router {
                     && reports.canRelay(candidate.id, host.id)) {
                 if (sent++ == 0) {
                     // Probe the direct links too, because one that has recovered is preferred to a relay.
-                    prober.probe(host, now);
+                    prober.probe(host, now, ConnectivityMonitor.TICK_NANOS);
                 }
                 control.pingThrough(firstHop, host, now, true);
             }

@@ -200,8 +200,8 @@ public final class Receiver {
         }
         link.counters.ping.received(length);
         applyPing(link.host, packet, at);
-        control.pong(link, packet, at);
         long now = loop.nanoTime();
+        control.pong(link, packet, at, monitor.backlogNanos(now));
         link.pingReceived(now);
         if (usesEarlyPings(link) && link.heartbeat.isEarlyPingDue(now)) {
             link.heartbeat.pingSent(now);
@@ -240,7 +240,8 @@ public final class Receiver {
             return;
         }
         long now = loop.nanoTime();
-        link.pongReceived(now, Ping.nanoTime(packet, at), Ping.isResponderCapable(packet, at));
+        link.pongReceived(
+                now, Ping.nanoTime(packet, at), backlogNanos(packet, at), Ping.isResponderCapable(packet, at));
         switch (link.heartbeat.pongReceived(now, Ping.nanoTime(packet, at), link.isConnected())) {
             case ENOUGH -> linkStates.up(link);
             case COUNTED -> {
@@ -251,6 +252,11 @@ public final class Receiver {
             }
             case IGNORED -> {}
         }
+    }
+
+    /** Returns the longest time that a pong and its ping may have waited for the event loops of both nodes. */
+    private long backlogNanos(ByteBuffer pong, int at) {
+        return monitor.backlogNanos(loop.nanoTime()) + Ping.responderBacklogNanos(pong, at);
     }
 
     private void receivedPmtud(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
@@ -328,10 +334,12 @@ public final class Receiver {
         switch (Header.type(packet, inner)) {
             case Header.TYPE_DATA -> acceptData(origin, packet, inner, innerLength, source);
             case Header.TYPE_REPORT -> monitor.reportReceived(origin, packet, inner, innerLength);
-            case Header.TYPE_PONG -> monitor.relayedPongReceived(origin, link.host, Ping.nanoTime(packet, inner));
+            case Header.TYPE_PONG ->
+                monitor.relayedPongReceived(
+                        origin, link.host, Ping.nanoTime(packet, inner), backlogNanos(packet, inner));
             default -> {
                 applyPing(origin, packet, inner);
-                control.pongThrough(link, origin, packet, inner);
+                control.pongThrough(link, origin, packet, inner, monitor.backlogNanos(loop.nanoTime()));
                 monitor.relayedPingReceived(origin);
             }
         }

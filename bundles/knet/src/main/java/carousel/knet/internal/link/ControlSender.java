@@ -59,6 +59,11 @@ public final class ControlSender {
         isCapable = capable;
     }
 
+    /** Returns false while the node sends nothing because its crypto or compression provider is missing. */
+    public boolean canSend() {
+        return crypto.canTransmit() && !compression.isDecompressorMissing();
+    }
+
     public void ping(Link link, boolean timed) {
         long now = loop.nanoTime();
         link.host.pingSent(link, now);
@@ -96,8 +101,9 @@ public final class ControlSender {
     }
 
     /** Responds to a relayed ping through the node at the other end of a link. */
-    public void pongThrough(Link firstHop, Host target, ByteBuffer ping, int at) {
+    public void pongThrough(Link firstHop, Host target, ByteBuffer ping, int at, long backlogNanos) {
         copy(Relay.HEADER_BYTES, ping, at, Ping.LENGTH);
+        Ping.putResponder(plain, Relay.HEADER_BYTES, backlogNanos);
         Header.convertToResponse(plain, Relay.HEADER_BYTES, Header.TYPE_PONG, nodeId);
         sendThrough(firstHop, target, firstHop.counters.otherControl);
     }
@@ -165,10 +171,11 @@ public final class ControlSender {
         }
     }
 
-    public void pong(Link link, ByteBuffer ping, int at) {
+    /** Responds to a ping that may have waited for up to {@code backlogNanos} for this node's event loop. */
+    public void pong(Link link, ByteBuffer ping, int at, long backlogNanos) {
         putResponse(ping, at, Header.TYPE_PONG, Ping.LENGTH);
         if (isCapable) {
-            Ping.putResponderCapability(plain, 0);
+            Ping.putResponder(plain, 0, backlogNanos);
         }
         send(link, plain, encrypted, link.counters.pong);
     }

@@ -35,6 +35,7 @@ public final class Host {
     public final ProcessExitDetector exitDetector = new ProcessExitDetector();
     public final SilenceClock silence = new SilenceClock();
     public final RelayPath relay = new RelayPath();
+    public final PlannedOutage plannedOutage = new PlannedOutage();
 
     private final @Nullable Link[] links = new @Nullable Link[Knet.MAX_LINKS];
     private final @Nullable Link[] active = new @Nullable Link[Knet.MAX_LINKS];
@@ -80,15 +81,19 @@ public final class Host {
 
     /**
      * Returns the first link with this peer address, or null. Data packets are matched to links this way (knet-wire
-     * 3.1).
+     * 3.1). Links can share an address, so a disabled link is returned only if no other matches.
      */
     public @Nullable Link linkFrom(InetAddress source) {
+        Link disabled = null;
         for (Link link : links) {
             if (link != null && link.isFrom(source)) {
-                return link;
+                if (link.isSwitchedOn()) {
+                    return link;
+                }
+                disabled = disabled == null ? link : disabled;
             }
         }
-        return null;
+        return disabled;
     }
 
     public boolean isReachable() {
@@ -151,6 +156,16 @@ public final class Host {
         return false;
     }
 
+    /** Returns whether a link other than this one could still carry data to the peer. */
+    public boolean hasUsableLinkOtherThan(Link closing) {
+        for (Link link : links) {
+            if (link != null && link != closing && link.isUsable() && !link.isClosedByPeer) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Records a ping on a link, or through a relay if the link is null. */
     void pingSent(@Nullable Link link, long now) {
         (link == null ? relay.pings() : link.pings).sent(now);
@@ -160,8 +175,8 @@ public final class Host {
     }
 
     /** Records a pong on a path, and returns whether it is the first response to a known ping. */
-    public boolean pongReceived(PingHistory path, long now, long pingNanos) {
-        if (!path.answered(now, pingNanos)) {
+    public boolean pongReceived(PingHistory path, long now, long pingNanos, long backlogNanos) {
+        if (!path.answered(now, pingNanos, backlogNanos)) {
             return false;
         }
         long nextPingAgeNanos = isOnRoute(null) ? relay.pings().ageOfFirstPingAfter(now, pingNanos) : -1;

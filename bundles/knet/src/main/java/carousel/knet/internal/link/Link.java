@@ -217,7 +217,7 @@ public final class Link {
 
     /** Returns whether the link is healthy enough to carry the traffic of a failing path. */
     public boolean canTakeOver(long now) {
-        return isUsable() && !isAvoided && !isFailing(now) && pings.lossPercent(now) < PingHistory.HIGH_LOSS_PERCENT;
+        return isUsable() && !isAvoided && !isFailing(now) && pings.lossPercent() < PingHistory.HIGH_LOSS_PERCENT;
     }
 
     /** Returns whether the path drops large packets without reporting an error. */
@@ -230,9 +230,9 @@ public final class Link {
         lastPingReceivedNanos = now;
     }
 
-    public void pongReceived(long now, long pingNanos, boolean isPeerCapable) {
+    public void pongReceived(long now, long pingNanos, long backlogNanos, boolean isPeerCapable) {
         hasPingSinceResponse = false;
-        if (host.pongReceived(pings, now, pingNanos) && isPeerCapable) {
+        if (host.pongReceived(pings, now, pingNanos, backlogNanos) && isPeerCapable) {
             host.markCapable();
         }
     }

@@ -225,7 +225,8 @@ public final class PathMtuDiscovery {
         CryptoOverhead overhead = crypto.overhead();
         onWireBytes = overhead.encryptedBytes(plainBytes(owner)) + owner.headersBytes();
         state = newState;
-        boolean isDoubtful = onWireBytes <= expectedBytes || owner.pings.lossPercent(loop.nanoTime()) > 0;
+        boolean isDoubtful =
+                onWireBytes <= expectedBytes || owner.pings.lossPercent() > 0 || owner.pings.isOverdue(loop.nanoTime());
         copiesLeft = isDoubtful && (usesFullTimeout || state == State.CONFIRMING) ? COPIES_OF_DOUBTFUL_PROBE : 1;
         copyIntervalNanos = timeoutNanos(owner) / copiesLeft;
         sendCopy(owner);

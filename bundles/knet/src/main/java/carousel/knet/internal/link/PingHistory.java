@@ -37,6 +37,9 @@ public final class PingHistory {
     private int timelyResponses;
     private boolean isSuspect;
 
+    /** Whether a ping was lost or the path was avoided since it last recovered. A pong that is only late is neither. */
+    private boolean hasFailed;
+
     /** Records a ping. Several pings with the same time count as one. */
     public void sent(long now) {
         if (size > 0 && sentAt(0) == now) {
@@ -52,9 +55,10 @@ public final class PingHistory {
      * Records a pong.
      *
      * @param pingNanos the time that the pong echoes; arbitrary if the pong is forged
+     * @param backlogNanos the longest time that ping and pong may have waited for the event loops of the two nodes
      * @return whether it is the first response to a known ping
      */
-    public boolean answered(long now, long pingNanos) {
+    public boolean answered(long now, long pingNanos, long backlogNanos) {
         long roundTripNanos = now - pingNanos;
         if (size == 0 || roundTripNanos < 0 || roundTripNanos > MAX_ROUND_TRIP_NANOS) {
             return false;
@@ -67,6 +71,8 @@ public final class PingHistory {
             return false;
         }
         answered |= 1L << age;
+        // The backlog is an upper bound, so subtracting it must not lower the estimate.
+        roundTripNanos = Math.max(roundTripNanos - backlogNanos, Math.min(roundTripNanos, roundTripNanos()));
         roundTripsNanos[nextRoundTrip] = Math.max(1, roundTripNanos);
         nextRoundTrip = (nextRoundTrip + 1) % roundTripsNanos.length;
         lastResponseNanos = now;
@@ -74,6 +80,7 @@ public final class PingHistory {
         while (age + lostBefore + 1 < size && !isAnswered(age + lostBefore + 1)) {
             lostBefore++;
         }
+        hasFailed |= lostBefore > 0;
         if (lostBefore >= OUTAGE_PINGS) {
             answered |= ((1L << lostBefore) - 1) << (age + 1);
         }
@@ -93,6 +100,7 @@ public final class PingHistory {
     /** Marks the path as suspect until it has answered a series of pings in time. */
     public void suspect() {
         isSuspect = true;
+        hasFailed = true;
         timelyResponses = 0;
     }
 
@@ -101,9 +109,13 @@ public final class PingHistory {
      */
     public void update(long now) {
         if (isOverdue(now)) {
-            suspect();
-        } else if (timelyResponses == RESPONSES_TO_RECOVER && lossPercent(now) < HIGH_LOSS_PERCENT) {
+            isSuspect = true;
+            timelyResponses = 0;
+        } else if ((isSuspect || hasFailed)
+                && timelyResponses >= (hasFailed ? RESPONSES_TO_RECOVER : RESPONSES_TO_WORK)
+                && lossPercent() < HIGH_LOSS_PERCENT) {
             isSuspect = false;
+            hasFailed = false;
         }
     }
 
@@ -114,7 +126,8 @@ public final class PingHistory {
 
     /** Returns whether the response to a ping is late and no newer ping was answered. */
     public boolean isOverdue(long now) {
-        return unansweredCount() > 0 && now - sentAt(unansweredCount() - 1) > timeoutNanos();
+        int unanswered = unansweredCount();
+        return unanswered > 0 && now - sentAt(unanswered - 1) > timeoutNanos();
     }
 
     /** Returns whether so many responses are missing that traffic should use another path. */
@@ -168,12 +181,14 @@ public final class PingHistory {
         return Math.min(MAX_TIMEOUT_NANOS, MIN_TIMEOUT_NANOS + 2 * roundTripNanos());
     }
 
-    /** Returns the percentage of the last 32 pings that were lost. Pings whose pong may still arrive are skipped. */
-    public int lossPercent(long now) {
-        long pendingNanos = MIN_TIMEOUT_NANOS + 2 * roundTripNanos();
-        int pending = 0;
-        while (pending < size && !isAnswered(pending) && now - sentAt(pending) <= pendingNanos) {
-            pending++;
+    /**
+     * Returns the percentage of lost pings among the newest answered one and the 31 before it, or 100 if none of the
+     * last 64 was answered. Later pings are skipped, because they or their pongs may be waiting for a paused node.
+     */
+    public int lossPercent() {
+        int pending = unansweredCount();
+        if (pending == CAPACITY) {
+            return 100;
         }
         int count = Math.min(LOSS_WINDOW, size - pending);
         return count == 0 ? 0 : Long.bitCount((~answered >>> pending) & ((1L << count) - 1)) * 100 / LOSS_WINDOW;

@@ -41,6 +41,8 @@ public final class Ping {
     /** The bit that a responder sets in a pong to show that it sends connectivity reports and relays packets. */
     private static final int CAPABLE_RESPONDER = 0x40;
 
+    private static final int MAX_BACKLOG_MILLIS = 0xffff;
+    private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private Ping() {}
@@ -77,18 +79,25 @@ public final class Ping {
     }
 
     /**
-     * Marks a pong as sent by a node that sends connectivity reports and relays packets. Does nothing unless the sender
-     * of the ping announced the same abilities.
+     * Marks a pong as sent by a node that sends connectivity reports and relays packets, and replaces the echoed
+     * sequence number with the time that the ping may have waited for that node. Does nothing unless the sender of the
+     * ping announced the same abilities.
      */
-    public static void putResponderCapability(ByteBuffer buffer, int at) {
+    public static void putResponder(ByteBuffer buffer, int at, long backlogNanos) {
         if (senderKind(buffer, at) == PeerKind.CAROUSEL) {
             buffer.put(at + LEVEL_OFFSET, (byte) (buffer.get(at + LEVEL_OFFSET) | CAPABLE_RESPONDER));
+            buffer.putShort(at + SEQUENCE_OFFSET, (short) Math.min(backlogNanos / NANOS_PER_MILLI, MAX_BACKLOG_MILLIS));
         }
     }
 
-    /** Returns whether a pong has the mark of {@link #putResponderCapability}. */
+    /** Returns whether a pong has the mark of {@link #putResponder}. */
     public static boolean isResponderCapable(ByteBuffer buffer, int at) {
         return buffer.get(at + LEVEL_OFFSET) > CAPABLE_RESPONDER;
+    }
+
+    /** Returns the waiting time that {@link #putResponder} wrote into a pong, or 0. */
+    public static long responderBacklogNanos(ByteBuffer buffer, int at) {
+        return isResponderCapable(buffer, at) ? sequence(buffer, at) * NANOS_PER_MILLI : 0;
     }
 
     /** Returns the software that sent the ping. */

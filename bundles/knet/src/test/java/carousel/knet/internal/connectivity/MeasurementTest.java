@@ -83,6 +83,43 @@ class MeasurementTest {
         assertEquals(1900, (double) report.lastPauseMillis(), 100);
     }
 
+    /** The node runs for 5 ms between stalls, as on an overloaded host. */
+    @ParameterizedTest
+    @ValueSource(ints = {300, 700, 2500})
+    void schedulingDelayOfEitherNodeIsNeitherLossNorNetworkDelay(int stallMillis) {
+        Mesh mesh = Mesh.started(3, 1);
+        mesh.delayMillis = packet -> 10;
+        mesh.runStalled(2000);
+        for (int stall = 0; stall < 20; stall++) {
+            mesh.node(3).pause(stallMillis);
+            mesh.runStalled(stallMillis);
+            assertEquals(0, mesh.node(1).connectivity.lossPercent(3));
+            mesh.run(5);
+            assertEquals(0, mesh.node(3).connectivity.lossPercent(1));
+            assertEquals(20, mesh.node(1).connectivity.roundTripNanos(3) / 1e6, 1);
+            assertEquals(20, mesh.node(3).connectivity.roundTripNanos(1) / 1e6, 1);
+        }
+    }
+
+    @Test
+    void largeClusterProbesSilentPeersOftenAndOthersRarely() {
+        Mesh mesh = Mesh.started(16, 1);
+        mesh.drop = packet -> packet.touches(16);
+        long toResponsive = pingsSent(mesh, 2);
+        long toSilent = pingsSent(mesh, 16);
+        for (int i = 0; i < 66; i++) {
+            mesh.runStalled(50);
+        }
+        assertEquals(9, (double) (pingsSent(mesh, 2) - toResponsive), 2);
+        assertEquals(33, (double) (pingsSent(mesh, 16) - toSilent), 3);
+        assertEquals(3300, (double) mesh.node(16).unansweredMillis(1), 100);
+        assertTrue(mesh.node(2).connectivity.reportedUnansweredNanos(1, 16) >= 3_000_000_000L);
+    }
+
+    private static long pingsSent(Mesh mesh, int peer) {
+        return mesh.node(1).link(peer, 0).statistics().ping().txPackets();
+    }
+
     @Test
     void lossyLinksStayUsableAndShowTheirLoss() {
         Mesh mesh = Mesh.started(5, 1);

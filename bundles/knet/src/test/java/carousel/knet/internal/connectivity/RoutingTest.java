@@ -278,6 +278,45 @@ class RoutingTest {
         assertEquals(List.of("1 unreachable", "1 unreachable", "1 gone"), mesh.node(2).events);
     }
 
+    /** Node 3 has Corosync's timing, which normally slows down the recovery of all links. */
+    @Test
+    void linksRecoverImmediatelyAfterAShortPlannedOutage() {
+        Mesh mesh = Mesh.started(3, 1);
+        mesh.node(3).connectivity.configure(ConnectivitySettings.OFF);
+        mesh.run(1000);
+        Mesh.Node node = mesh.node(1);
+        node.component.unbindTransport(node);
+        mesh.run(50);
+        node.component.bindTransport(node, Map.of());
+        mesh.run(5);
+        for (int peer = 2; peer <= 3; peer++) {
+            assertTrue(mesh.delivers(1, peer, 100));
+            assertTrue(mesh.delivers(peer, 1, 100));
+        }
+    }
+
+    @Test
+    void distinguishesPlannedOutagesFromFaults() {
+        Mesh mesh = Mesh.started(3, 2);
+        Mesh.Node node = mesh.node(1);
+        node.knet.setLinkEnabled(2, 0, false);
+        mesh.drop = packet -> packet.touches(1);
+        mesh.runStalled(5000);
+        mesh.drop = packet -> false;
+        mesh.runStalled(5000);
+        assertEquals(Long.MAX_VALUE, node.connectivity.sincePlannedOutageNanos(2));
+
+        node.component.unbindTransport(node);
+        mesh.runStalled(20_000);
+        assertEquals(0, node.connectivity.sincePlannedOutageNanos(3));
+        assertEquals(0, mesh.node(3).connectivity.sincePlannedOutageNanos(1));
+        assertEquals(Long.MAX_VALUE, mesh.node(3).connectivity.sincePlannedOutageNanos(2));
+        node.component.bindTransport(node, Map.of());
+        mesh.runStalled(3000);
+        assertEquals(2500, node.connectivity.sincePlannedOutageNanos(3) / 1e6, 500);
+        assertEquals(2500, mesh.node(3).connectivity.sincePlannedOutageNanos(1) / 1e6, 500);
+    }
+
     @Test
     void forwardsOnlyPacketsThatComeFromTheirOrigin() {
         Mesh mesh = Mesh.started(4, 1);
