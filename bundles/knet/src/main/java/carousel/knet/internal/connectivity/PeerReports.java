@@ -16,15 +16,26 @@ import org.jspecify.annotations.Nullable;
 final class PeerReports {
     private static final ByteBuffer NO_NOTE = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
-    private record Received(Report.Entry entry, long arrivalNanos) {}
+    /** An entry expires when this many complete reports should have repeated it: its node has been removed. */
+    private static final int PERIODS_TO_EXPIRE = 6;
+
+    /** @param reportingNanos the row's {@link Row#reportingNanos} when the entry arrived */
+    private record Received(Report.Entry entry, long arrivalNanos, long reportingNanos) {}
 
     private static final class Row {
         final Map<Integer, Received> entries = new TreeMap<>();
         Report.Sender sender;
         long arrivalNanos;
 
-        Row(Report.Sender sender) {
+        /** How long the peer's reports have been arriving. An interruption adds at most one report period. */
+        long reportingNanos;
+
+        /** The value of {@link #reportingNanos} when expired entries were last removed. */
+        long sweptNanos;
+
+        Row(Report.Sender sender, long now) {
             this.sender = sender;
+            arrivalNanos = now;
         }
     }
 
@@ -49,16 +60,23 @@ final class PeerReports {
         }
         boolean hasRestarted = row != null && row.sender.startNanos() != sender.startNanos();
         if (row == null || hasRestarted) {
-            row = new Row(sender);
+            row = new Row(sender, now);
             rows.put(observer.id, row);
         }
+        long periodNanos = Reporter.periodNanos(hosts);
+        row.reportingNanos += Math.min(now - row.arrivalNanos, periodNanos);
         row.sender = sender;
         row.arrivalNanos = now;
         for (Report.Entry entry : entries) {
             int subject = entry.peer().nodeId();
             if (subject != observer.id && (subject == nodeId || hosts.get(subject) != null)) {
-                row.entries.put(subject, new Received(entry, now));
+                row.entries.put(subject, new Received(entry, now, row.reportingNanos));
             }
+        }
+        if (row.reportingNanos - row.sweptNanos >= periodNanos) {
+            row.sweptNanos = row.reportingNanos;
+            long oldestNanos = row.reportingNanos - PERIODS_TO_EXPIRE * periodNanos;
+            row.entries.values().removeIf(received -> received.reportingNanos() < oldestNanos);
         }
         return hasRestarted;
     }

@@ -9,6 +9,7 @@ import carousel.api.knet.Connectivity;
 import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.KnetSettings;
+import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatistics;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathState;
@@ -18,6 +19,7 @@ import carousel.itest.doubles.VirtualNetwork;
 import carousel.knet.internal.TestCrypto;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.Ping;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
@@ -138,6 +140,36 @@ class ReportingTest {
         mesh.node(1).connectivity.publish(note(1, 2));
         mesh.run(2000);
         assertEquals(note(1, 2), mesh.node(2).connectivity.note(1));
+    }
+
+    @Test
+    void acceptsReportsIfADisabledLinkHasTheSameAddress() {
+        Mesh mesh = Mesh.started(2, 1);
+        for (int id = 1; id <= 2; id++) {
+            InetSocketAddress local =
+                    new InetSocketAddress(VirtualNetwork.address(id, 0, false).getAddress(), 6000);
+            InetSocketAddress remote = new InetSocketAddress(
+                    VirtualNetwork.address(3 - id, 0, false).getAddress(), 6000);
+            mesh.node(id).knet.addLink(3 - id, new LinkSettings(1, "udp", local, remote, 1, 750, 1500, 2048, 2));
+        }
+        mesh.run(1000);
+        mesh.node(2).knet.setLinkEnabled(1, 0, false);
+        mesh.node(1).connectivity.publish(note(1, 1));
+        mesh.run(1000);
+        assertEquals(note(1, 1), mesh.node(2).connectivity.note(1));
+        assertEquals(0, mesh.node(2).knet.statistics().dropped(DropReason.MALFORMED));
+    }
+
+    @Test
+    void expiresEntriesAboutARemovedNodeButNotThoseOfASilentPeer() {
+        Mesh mesh = Mesh.started(4, 1);
+        mesh.node(1).knet.removeHost(3);
+        mesh.drop = packet -> packet.touches(4);
+        mesh.run(45_000);
+        Connectivity connectivity = mesh.node(2).connectivity;
+        assertEquals(Long.MAX_VALUE, connectivity.reportAgeNanos(1, 3));
+        assertEquals(Route.DIRECT, mesh.node(2).report(1, 2).route());
+        assertEquals(Route.DIRECT, mesh.node(2).report(4, 3).route());
     }
 
     @Test
