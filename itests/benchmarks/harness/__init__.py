@@ -1,0 +1,1 @@
+"""Clusters, clients and result tables that the benchmarks share."""
