@@ -120,9 +120,17 @@ help_bench() {
 ./carousel bench KIND [OPTIONS]
 Runs a benchmark on this machine, and compares with the other product if it is installed. Needs root for namespaces.
 
-  cluster     three nodes compared with three Corosync daemons: throughput, latency, failover, startup, memory
+  cpu         CPU time and latency at rest and at 10 to 1,000 messages per second, compared with Corosync
+  throughput  messages per second from a C client and from a sender inside the node, compared with Corosync
+  flood       garbage collections, pauses and delivery gaps during a flood of large messages
+  busy        the longest delivery gap while busy loops occupy all CPUs, compared with Corosync
+  start       the CPU time of a node's start, on several JDKs or compared with another source tree
+  scale       CPU time per message and node in a ring of 16, cold and warm, compared with Corosync
+  stats       the time of a call of "corosync-cmapctl -m stats", compared with Corosync
+  cluster     three nodes compared with three Corosync daemons: failover, memory, time to form a ring, and more
   faults      stalls and latency on a healthy node while a peer or the network is faulty, compared with Corosync
   ipc         a libcpg client of Carousel and of Corosync: message rate, call rate, latency (--nodes 1 or 3)
+  embedded    CPU time and latency of an embedded node at everyday rates, compared with JGroups
   jgroups     three embedded nodes compared with JGroups: time to the first message, throughput, latency, memory
   knet        Carousel's knet compared with libknet: messages per second, CPU time per message
   maglev      the kernel load balancer compared with nftables and HAProxy: CPU time per packet and per connection
@@ -139,9 +147,12 @@ bench() {
     [ $# -eq 0 ] || shift
     case $kind in
         cluster | console | faults | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
+        busy | cpu | embedded | flood | scale | start | stats | throughput)
+            exec "$root/itests/benchmarks/run-scenario" "$kind" "$@"
+            ;;
         ipc) exec "$root/itests/benchmarks/run-cluster" ipc "$@" ;;
         --help | -h) help_bench ;;
-        "") misuse "bench needs a kind: cluster, console, faults, ipc, jgroups, knet, maglev, sam or satellites" ;;
+        "") misuse "bench needs a kind, such as cpu or throughput" ;;
         *) misuse "unknown kind \"$kind\" for bench" ;;
     esac
 }

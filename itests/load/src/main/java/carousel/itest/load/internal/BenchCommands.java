@@ -19,8 +19,8 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Gogo commands of the cluster benchmark: {@code bench:join}, {@code bench:flood}, {@code bench:latency}, {@code bench:time},
- * {@code bench:times}, {@code bench:changes}. They do what the C program {@code cpgload} does on libcpg, and print the same JSON.
+ * Gogo commands of the cluster benchmarks, in the scope {@code bench}. They do what the C program {@code cpgload} does
+ * on libcpg, and print the same JSON.
  */
 @Component(
         service = BenchCommands.class,
@@ -29,6 +29,7 @@ import org.osgi.service.component.annotations.Reference;
             "osgi.command.scope=bench",
             "osgi.command.function=join",
             "osgi.command.function=flood",
+            "osgi.command.function=count",
             "osgi.command.function=latency",
             "osgi.command.function=time",
             "osgi.command.function=times",
@@ -129,6 +130,11 @@ public final class BenchCommands {
                 (after.messages() - before.messages()) / took,
                 (after.bytes() - before.bytes()) / took / BYTES_PER_MEGABYTE,
                 lost);
+    }
+
+    /** Returns the number of messages that have been delivered to this member. */
+    public long count() {
+        return member.count().messages();
     }
 
     /**

@@ -1,0 +1,121 @@
+"""A cluster of Carousel nodes, Corosync daemons or both."""
+
+import contextlib
+import re
+import shutil
+import subprocess
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+
+from harness import builds, processes
+from harness.failure import POLL_SECONDS, TIMEOUT_SECONDS, Failure, await_true
+from harness.namespaces import Namespaces
+from harness.systems import System
+
+START_SECONDS_PER_NODE = 10
+
+
+class Cluster:
+    """Starts and stops the nodes. It watches them through their files, so that waiting adds no work to a node."""
+
+    def __init__(self, system: System, size: int, home: Path | None, directory: Path) -> None:
+        self.system = system
+        self.nodes = range(1, size + 1)
+        self.namespaces = Namespaces()
+        self._home = home
+        self._directory = directory / self.namespaces.name
+        self._processes: dict[int, subprocess.Popen[str]] = {}
+        self._running = contextlib.ExitStack()
+
+    def create(self, crypto: str, sched_rr: str) -> None:
+        self._directory.mkdir()
+        options = ["--nodes", len(self.nodes), "--crypto", crypto, "--sched-rr", sched_rr]
+        self.namespaces.script("up", "--no-start", *options, *(f"--set={line}" for line in self.system.settings))
+
+    def start(self, nodes: Iterable[int], java_options: str = "") -> None:
+        environment = builds.java_environment(self.system.java_home)
+        environment["CAROUSEL_OPTS"] = f"{self.system.java_options} {java_options}"
+        for node in nodes:
+            with self._output(node).open("w") as output:
+                self._processes[node] = self._running.enter_context(
+                    processes.spawn(
+                        self._node_command(node), stdin=subprocess.PIPE, stdout=output, stderr=output, env=environment
+                    )
+                )
+
+    def stop(self) -> None:
+        """Kills all nodes and deletes their state directories."""
+        self._running.close()
+        for node in self._processes:
+            shutil.rmtree(self.state_directory(node), ignore_errors=True)
+        self._processes.clear()
+
+    def close(self) -> None:
+        with processes.signals_deferred(), contextlib.closing(self.namespaces):
+            self.stop()
+
+    def await_ready(self, node: int, poll_seconds: float = POLL_SECONDS) -> None:
+        def is_ready() -> bool:
+            self._require_running()
+            return self.system.is_daemon(node) or (self.state_directory(node) / "ready").exists()
+
+        await_true(f"node {node} of {self.system.name} is ready", is_ready, self._start_seconds(), poll_seconds)
+
+    def await_ring(self) -> None:
+        def is_complete() -> bool:
+            self._require_running()
+            return all(map(self._has_complete_ring, self.nodes))
+
+        for node in self.nodes:
+            self.await_ready(node)
+        await_true(f"all nodes of {self.system.name} are in one ring", is_complete, self._start_seconds())
+
+    @contextlib.contextmanager
+    def stable(self) -> Iterator[None]:
+        """Fails if a node exits or the ring changes during the block, because the measurement is then invalid."""
+        rings = self._ring_count()
+        try:
+            yield
+        finally:
+            self._require_running()
+        if self._ring_count() != rings:
+            raise Failure(f"the ring of {self.system.name} changed during a run:\n{self._log(1)[-2000:]}")
+
+    def command(self, node: int, *arguments: object) -> list[object]:
+        return [*self.namespaces.inside(node), *arguments]
+
+    def pids(self, nodes: Iterable[int] | None = None) -> list[int]:
+        return [self._processes[node].pid for node in nodes or self.nodes]
+
+    def state_directory(self, node: int) -> Path:
+        return self._directory / f"state{node}"
+
+    def _node_command(self, node: int) -> list[object]:
+        if self._home is None or self.system.is_daemon(node):
+            return self.command(node, "corosync", "-f")
+        # With --parent-pipe, the node exits even if the benchmark is killed.
+        options = ["--state", self.state_directory(node), "--parent-pipe", "-c", "/etc/corosync/corosync.conf"]
+        return self.command(node, self._home / "bin/carousel-node", *options)
+
+    def _start_seconds(self) -> float:
+        return max(TIMEOUT_SECONDS, START_SECONDS_PER_NODE * len(self.nodes))
+
+    def _output(self, node: int) -> Path:
+        return self._directory / f"node{node}.out"
+
+    def _log(self, node: int) -> str:
+        path = self.namespaces.node_directory(node) / "log/corosync.log"
+        return path.read_text(errors="replace") if path.exists() else ""
+
+    def _has_complete_ring(self, node: int) -> bool:
+        latest_ring = self._log(node).rpartition("Sync members")[2]
+        return re.match(rf"\[{len(self.nodes)}\].*Completed service sync", latest_ring, re.DOTALL) is not None
+
+    def _ring_count(self) -> int:
+        return self._log(1).count("A new membership")
+
+    def _require_running(self) -> None:
+        for node, process in self._processes.items():
+            if process.poll() is not None:
+                details = (self._log(node) + self._output(node).read_text(errors="replace"))[-2000:]
+                raise Failure(f"node {node} of {self.system.name} exited with status {process.returncode}:\n{details}")

@@ -1,0 +1,104 @@
+"""Everything that one run of a benchmark creates."""
+
+import argparse
+import contextlib
+import shutil
+import sys
+import tempfile
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+
+from harness import builds
+from harness.cluster import Cluster
+from harness.failure import Failure
+from harness.systems import System
+from harness.table import Table
+
+DEBIAN_PACKAGES = {"ip": "iproute2", "nsenter": "util-linux", "cc": "gcc", "corosync": "corosync", "mvn": "maven"}
+
+
+def require(*programs: str) -> None:
+    for program in programs:
+        if not shutil.which(program):
+            raise Failure(f"{program} is not installed (Debian package {DEBIAN_PACKAGES[program]})")
+
+
+class Session(contextlib.ExitStack):
+    """Owns the clusters, clients and temporary files of a benchmark, and removes them when it is closed."""
+
+    def __init__(self, options: argparse.Namespace) -> None:
+        super().__init__()
+        self.options = options
+        self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="carousel-bench-")))
+        self._distribution = "standard"
+        self._has_load_bundle = False
+        self._homes: dict[tuple[Path, Path | None], Path] = {}
+
+    @contextlib.contextmanager
+    def scope(self) -> Iterator[None]:
+        """Removes the clusters and clients that the block creates at its end."""
+        outer = self.pop_all()
+        try:
+            yield
+        finally:
+            try:
+                self.close()
+            finally:
+                self.push(outer)
+
+    def build(self, *modules: str) -> None:
+        if not self.options.no_build:
+            require("mvn")
+            print("building", file=sys.stderr)
+            builds.maven(modules)
+
+    def build_nodes(self, distribution: str = "standard", with_load_bundle: bool = False) -> None:
+        """Builds this tree, and selects what the Carousel nodes of all clusters consist of."""
+        self._distribution, self._has_load_bundle = distribution, with_load_bundle
+        self.build(builds.distribution_module(distribution), *[builds.LOAD_MODULE] * with_load_bundle)
+
+    def client(self, name: str) -> Path:
+        """Returns a compiled libcpg client."""
+        require("cc")
+        program = self.directory / name
+        return program if program.exists() else builds.compile_client(name, self.directory)
+
+    def create_cluster(self, system: System, size: int = 3, crypto: str = "none") -> Cluster:
+        """Creates the namespaces of a cluster, but starts no node."""
+        require("ip", "nsenter", *["corosync"] * (system.tree is None or bool(system.daemons)))
+        cluster = Cluster(system, size, self._home(system), self.directory)
+        self.callback(cluster.close)
+        cluster.create(crypto, self.options.sched_rr)
+        return cluster
+
+    def start_clusters(self, systems: Iterable[System], crypto: str = "none", java_options: str = "") -> list[Cluster]:
+        """Starts a cluster of three nodes for each system, and waits for all rings."""
+        clusters = []
+        for system in systems:
+            print(f"starting {system.name}", file=sys.stderr)
+            clusters.append(self.create_cluster(system, crypto=crypto))
+            clusters[-1].start(clusters[-1].nodes, java_options)
+        for cluster in clusters:
+            cluster.await_ring()
+        return clusters
+
+    def table(self, table: Table) -> Table:
+        """Prints the table at the end of the session, so that a failure does not discard the earlier rounds."""
+        self.callback(table.print)
+        return table
+
+    def rounds(self) -> Iterator[int]:
+        for number in range(self.options.rounds):
+            print(f"round {number + 1} of {self.options.rounds}", file=sys.stderr)
+            yield number
+
+    def _home(self, system: System) -> Path | None:
+        if system.tree is None:
+            return None
+        key = (system.tree, system.java_home)
+        if key not in self._homes:
+            self._homes[key] = self.directory / f"home{len(self._homes)}"
+            built = builds.built_file(system.tree, f"{builds.distribution_module(self._distribution)}/target/node")
+            bundles = [builds.load_bundle(system.tree)] if self._has_load_bundle else []
+            builds.install(built, self._homes[key], bundles, system.java_home)
+        return self._homes[key]
