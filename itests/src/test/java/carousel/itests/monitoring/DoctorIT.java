@@ -30,14 +30,7 @@ class DoctorIT {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         console = ConsoleRing.start(
-                directory,
-                0,
-                "--crypto",
-                "aes256/sha256",
-                "--set",
-                "totem.failure_detection=adaptive",
-                "--set",
-                "totem.quarantine_time=600000");
+                directory, 0, "--crypto", "aes256/sha256", "--token", "3000", "--set", "totem.quarantine_time=600000");
         ring = console.ring();
         page = console.browser();
         Files.writeString(ring.node(1).deploy().resolveSibling("etc/carousel.notify.cfg"), "events = fault\n");
@@ -97,7 +90,7 @@ class DoctorIT {
     }
 
     private void reportsADifferentConfiguration() throws Exception {
-        ring.node(3).shell("cmapctl -s totem.token u32 1100");
+        ring.node(3).shell("cmapctl -s totem.token u32 3100");
         awaitDoctor(FAULTS_FOUND, "Node 3 (node3) has a different configuration than nodes 1, 2.");
     }
 
@@ -123,7 +116,8 @@ class DoctorIT {
     }
 
     private void reportsAndReleasesAQuarantinedNode() throws Exception {
-        for (int flap = 0; flap < 2; flap++) {
+        // The first outage quarantines the node if a busy machine has already made it lose contact.
+        for (int flap = 0; flap < 2 && !ring.node(3).shell("quarantine").contains("node3 "); flap++) {
             ring.awaitRing(1, 2, 3);
             ring.cluster().run("partition", "1,2", "3");
             ring.awaitRing(1, 2);

@@ -1,5 +1,6 @@
 package carousel.itests.ring;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -18,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests failover and quarantine on real networks, with and without Corosync daemons. The daemons have the lowest ids. All
- * rings have three nodes, a token timeout of 1000 + 650 ms and a consensus timeout of 1980 ms.
+ * Tests failover, relaying and quarantine on real networks. Corosync daemons take part as the victim, its neighbours and
+ * the representative; they have the lowest ids. Rings of three with a daemon have a token timeout of 1000 + 650 ms and a
+ * consensus timeout of 1980 ms.
  */
-@Soak
 class FailoverIT {
     /** Corosync's token and consensus timeouts, less the time for which an idle ring holds the token. */
     private static final Duration COROSYNC_SCHEDULE = Duration.ofMillis(1650 + 1980 - 303);
@@ -44,15 +45,28 @@ class FailoverIT {
         }
     }
 
-    private void start(int daemons) throws IOException, InterruptedException {
+    private void start(int daemons, int carouselNodes, int tokenMillis) throws IOException, InterruptedException {
         ring = new NamespaceRing(
                 directory,
                 daemons,
-                3 - daemons,
-                "--set",
-                "totem.failure_detection=adaptive",
+                carouselNodes,
+                "--token",
+                Integer.toString(tokenMillis),
                 "--set",
                 "totem.quarantine_time=600000");
+    }
+
+    private String ringId(int nodeId) throws IOException {
+        return ring.node(nodeId)
+                .shell("carousel:ring")
+                .lines()
+                .filter(line -> line.startsWith("Ring "))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String consensusTimeouts(int nodeId) throws IOException {
+        return ring.node(nodeId).shell("cmapctl -m stats stats.srp.consensus_timeouts");
     }
 
     private void awaitLog(int nodeId, String text) throws InterruptedException {
@@ -73,34 +87,75 @@ class FailoverIT {
         return elapsed;
     }
 
-    /** Isolates a node twice, which quarantines it, and returns the shorter time to its eviction. */
+    /**
+     * Isolates a node twice, which quarantines it, and returns the shorter time to its eviction. Once is enough if a
+     * busy machine has already made the node lose contact.
+     */
     private Duration flap(int victim, int first, int second) throws IOException, InterruptedException {
         Duration once = isolate(victim, first, second);
+        if (ring.node(ring.isReal(victim) ? second : victim).shell("quarantine").contains("node" + victim + " ")) {
+            return once;
+        }
         ring.awaitRing(1, 2, 3);
         Duration twice = isolate(victim, first, second);
         return once.compareTo(twice) < 0 ? once : twice;
     }
 
+    /** Cuts the path between two neighbours, and checks that a message passes it without a ring change. */
+    private void assertRelayed(int from, int to) throws IOException, InterruptedException {
+        GroupPeer sender = ring.join(from, "failover", "sender");
+        GroupPeer receiver = ring.join(to, "failover", "receiver");
+        sender.awaitMembers(2, NamespaceRing.TIMEOUT);
+        String before = ringId(from);
+        ring.cluster().run("partition", Integer.toString(from), Integer.toString(to));
+        sender.send(10, 1, "3000");
+        receiver.awaitCount(10, NamespaceRing.TIMEOUT);
+        awaitLog(from, "host: " + to + " does not respond on any link; relaying through host");
+        assertEquals(before, ringId(from));
+    }
+
     @Test
-    void evictsWithoutConsensusTimeoutAndQuarantinesUntilReleased() throws Exception {
-        start(0);
+    void evictsQuarantinesReleasesAndRelays() throws Exception {
+        start(0, 3, 3000);
+        String timeoutsBefore = consensusTimeouts(2);
 
         flap(1, 2, 3);
 
-        assertTrue(ring.log(2).contains("Node 1 was removed from the ring: it has not responded"), ring.log(2));
-        assertTrue(ring.node(2)
-                .shell("cmapctl -m stats stats.srp.consensus_timeouts")
-                .contains("= 0"));
-        awaitLog(2, "Node 1 is quarantined");
+        awaitLog(2, "Node 1 was removed from the ring: it has not responded");
+        assertEquals(timeoutsBefore, consensusTimeouts(2));
+        awaitLog(3, "Node 1 is quarantined");
         ring.awaitRing(2, 3);
         ring.node(3).shell("quarantine release 1");
+        ring.awaitRing(1, 2, 3);
+        assertRelayed(2, 3);
+    }
+
+    /** The daemon is the representative, and the neighbour of one end of the broken path. */
+    @Test
+    @Soak
+    void relaysBetweenCarouselNodesInARingWithADaemon() throws Exception {
+        start(1, 3, 3000);
+        assertRelayed(2, 3);
+        ring.awaitRing(1, 2, 3, 4);
+    }
+
+    /** One daemon is the victim, and the other is its neighbour and the representative. */
+    @Test
+    @Soak
+    void evictsADaemonBesideAnotherOnCorosyncsSchedule() throws Exception {
+        start(2, 1, 1000);
+
+        Duration elapsed = isolate(2, 1, 3);
+
+        assertTrue(elapsed.compareTo(COROSYNC_SCHEDULE) >= 0, elapsed.toString());
         ring.awaitRing(1, 2, 3);
     }
 
     /** The daemon is both the victim and the representative. */
     @Test
+    @Soak
     void evictsLossyDaemonOnCorosyncsScheduleAndKeepsItOut() throws Exception {
-        start(1);
+        start(1, 2, 1000);
         GroupPeer sender = ring.join(2, "failover", "sender");
 
         ring.cluster().run("loss", "30", "--from", "1");
@@ -112,18 +167,21 @@ class FailoverIT {
         ring.awaitRing(1);
         sender.send(200, 2, "64");
         sender.awaitCount(201, NamespaceRing.TIMEOUT);
-        assertTrue(ring.log(2).contains("token timed out (1650ms)"), ring.log(2));
+        // Only the first node to time out logs it. Its join message makes the others leave the ring.
+        String logs = ring.log(1) + ring.log(2) + ring.log(3);
+        assertTrue(logs.contains("token timed out (1650ms)"), logs);
         assertFalse(ring.log(1).contains("Received message"), ring.log(1));
     }
 
     @Test
+    @Soak
     void evictsFlappingDaemonOnCorosyncsSchedule() throws Exception {
-        start(1);
+        start(1, 2, 1000);
 
         Duration fastest = flap(1, 2, 3);
 
         assertTrue(fastest.compareTo(COROSYNC_SCHEDULE) >= 0, fastest.toString());
-        awaitLog(2, "Node 1 is quarantined");
+        awaitLog(3, "Node 1 is quarantined");
         ring.node(3).shell("quarantine release 1");
         ring.awaitRing(1, 2, 3);
     }
@@ -131,7 +189,7 @@ class FailoverIT {
     /** The daemons are the victim's neighbours, and one is the representative. */
     @Test
     void flappingNodeStaysAwayFromDaemonsUntilTheyNeedItsVote() throws Exception {
-        start(2);
+        start(2, 1, 1000);
 
         Duration fastest = flap(3, 1, 2);
 
