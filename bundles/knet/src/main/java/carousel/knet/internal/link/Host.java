@@ -302,6 +302,9 @@ public final class Host {
      */
     public boolean pingReceived(int sequence, boolean timed, long sentNanos, PeerKind senderKind) {
         isCarousel = senderKind != PeerKind.COROSYNC;
+        if (kind == PeerKind.UNKNOWN && !isReachable()) {
+            silence.clear(); // the earlier pings were probably sent before the peer had started
+        }
         boolean isLate = pinged && isOvertaken(sentNanos, newestPingNanos);
         if (!isLate || senderKind != PeerKind.CAROUSEL) {
             kind = senderKind;

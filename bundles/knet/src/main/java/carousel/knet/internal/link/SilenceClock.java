@@ -40,6 +40,11 @@ public final class SilenceClock {
         pausedNanos = Math.min(pausedNanos, Math.max(0, nextPingAgeNanos));
     }
 
+    /** Discards the silence so far. It starts again with the next ping. */
+    void clear() {
+        isRunning = false;
+    }
+
     /** Subtracts a scheduling pause of this node, which has just ended, from the peer's silence. */
     public void paused(long now, long pauseNanos) {
         pausedNanos = Math.min(pausedNanos + pauseNanos, wallNanos(now));

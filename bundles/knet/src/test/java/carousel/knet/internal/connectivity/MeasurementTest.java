@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.knet.Connectivity;
+import carousel.api.knet.KnetSettings;
 import carousel.api.knet.NodeReport;
 import carousel.itest.doubles.VirtualNetwork;
 import carousel.knet.internal.wire.Data;
@@ -64,6 +65,18 @@ class MeasurementTest {
         mesh.node(1).component.unbindTransport(mesh.node(1));
         mesh.run(3000);
         assertTrue(mesh.node(1).unansweredMillis(2) >= 2800);
+    }
+
+    @Test
+    void timeBeforeAPeerFirstAppearsIsNotSilence() {
+        Mesh mesh = new Mesh(2, 1);
+        mesh.start(KnetSettings.defaults(1), Mesh.ENABLED);
+        mesh.run(10_000);
+        mesh.drop = packet -> packet.to() == 2;
+        mesh.start(KnetSettings.defaults(2), Mesh.ENABLED);
+        mesh.runStalled(2000);
+        assertTrue(mesh.node(1).connectivity.isCapable(2));
+        assertEquals(2000, (double) mesh.node(1).unansweredMillis(2), 300);
     }
 
     @Test
