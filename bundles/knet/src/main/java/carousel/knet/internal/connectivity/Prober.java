@@ -1,7 +1,6 @@
 package carousel.knet.internal.connectivity;
 
 import carousel.api.knet.ConnectivitySettings;
-import carousel.api.knet.Knet;
 import carousel.api.knet.PeerKind;
 import carousel.knet.internal.link.ControlSender;
 import carousel.knet.internal.link.Host;
@@ -50,9 +49,8 @@ final class Prober {
     /** Pings each link to a host once, unless it was pinged within {@code gapNanos}. */
     void probe(Host host, long now, long gapNanos) {
         boolean canSend = false;
-        for (int number = 0; number < Knet.MAX_LINKS; number++) {
-            Link link = host.link(number);
-            if (link != null && link.isEnabled()) {
+        for (Link link : host.links()) {
+            if (link.isEnabled()) {
                 canSend = true;
                 ping(link, now, gapNanos);
             }
@@ -81,17 +79,15 @@ final class Prober {
      */
     boolean tick(Host host, long now, boolean isWatched) {
         boolean needsAlternative = isWatched;
-        for (int number = 0; number < Knet.MAX_LINKS; number++) {
-            Link link = host.link(number);
-            if (link != null && link.isEnabled()) {
+        for (Link link : host.links()) {
+            if (link.isEnabled()) {
                 link.pings.update(now);
                 needsAlternative |= link.isConnected() && !link.isAvoided && link.pings.isOverdue(now);
             }
         }
         boolean isBusy = isWatched;
-        for (int number = 0; number < Knet.MAX_LINKS; number++) {
-            Link link = host.link(number);
-            if (link == null || !link.isEnabled()) {
+        for (Link link : host.links()) {
+            if (!link.isEnabled()) {
                 continue;
             }
             boolean isChecking = continueLargePacketCheck(link, now);

@@ -34,6 +34,9 @@ final class Reporter {
     /** Each change is sent this many times, because reports are not acknowledged. */
     private static final int REPETITIONS = 3;
 
+    /** The bits that each link has in a fingerprint. */
+    private static final int LINK_BITS = 5;
+
     private static final long MIN_PERIOD_NANOS = 5_000_000_000L;
 
     /**
@@ -238,17 +241,14 @@ final class Reporter {
 
     private static Report.Entry entry(Host host, long now) {
         List<PathReport> links = new ArrayList<>();
-        for (int number = 0; number < Knet.MAX_LINKS; number++) {
-            Link link = host.link(number);
-            if (link != null) {
-                links.add(new PathReport(
-                        number,
-                        link.state(now),
-                        link.pings.lossPercent(),
-                        NANOSECONDS.toMicros(link.pings.roundTripNanos()),
-                        link.mtu.dataMtuBytes(),
-                        link.dropsLargePackets()));
-            }
+        for (Link link : host.links()) {
+            links.add(new PathReport(
+                    link.number,
+                    link.state(now),
+                    link.pings.lossPercent(),
+                    NANOSECONDS.toMicros(link.pings.roundTripNanos()),
+                    link.mtu.dataMtuBytes(),
+                    link.dropsLargePackets()));
         }
         PeerReport peer = new PeerReport(
                 host.id,
@@ -276,14 +276,12 @@ final class Reporter {
                 | host.kind().ordinal() << 4
                 | host.route().ordinal() << 2;
         bits |= (host.hasKeyMismatch(now) ? 2 : 0) | (canRelayTo(host, now) ? 1 : 0);
-        for (int number = 0; number < Knet.MAX_LINKS; number++) {
-            Link link = host.link(number);
-            bits <<= 5;
-            if (link != null) {
-                PathState state = link.state(now);
-                boolean isLossy = state == PathState.UP && link.pings.lossPercent() >= PingHistory.HIGH_LOSS_PERCENT;
-                bits |= 16 | state.ordinal() << 2 | (isLossy ? 2 : 0) | (link.dropsLargePackets() ? 1 : 0);
-            }
+        bits <<= LINK_BITS * Knet.MAX_LINKS;
+        for (Link link : host.links()) {
+            PathState state = link.state(now);
+            boolean isLossy = state == PathState.UP && link.pings.lossPercent() >= PingHistory.HIGH_LOSS_PERCENT;
+            long linkBits = 16 | state.ordinal() << 2 | (isLossy ? 2 : 0) | (link.dropsLargePackets() ? 1 : 0);
+            bits |= linkBits << (LINK_BITS * link.number);
         }
         return bits;
     }

@@ -1,6 +1,5 @@
 package carousel.knet.internal.connectivity;
 
-import carousel.api.knet.Knet;
 import carousel.knet.internal.link.ControlSender;
 import carousel.knet.internal.link.Host;
 import carousel.knet.internal.link.HostTable;
@@ -107,11 +106,8 @@ final class Router {
         if (!relay.isInUse() && relay.pings().isWorking(now) && !hasHealthyLink(host, now) && !hasLinkComingUp(host)) {
             relay.pings().forgetLosses();
             relay.use();
-            for (int number = 0; number < Knet.MAX_LINKS; number++) {
-                Link link = host.link(number);
-                if (link != null) {
-                    link.avoid();
-                }
+            for (Link link : host.links()) {
+                link.avoid();
             }
             linkStates.routeChanged(host);
         }
@@ -134,13 +130,10 @@ final class Router {
 
     /** Stops using a relay for a host and stops avoiding its failing links. Links are then selected as in libknet. */
     void reset(Host host) {
-        for (int number = 0; number < Knet.MAX_LINKS; number++) {
-            Link link = host.link(number);
-            if (link != null) {
-                link.isAvoided = false;
-                link.isClosedByPeer = false;
-                link.largePackets.passed();
-            }
+        for (Link link : host.links()) {
+            link.isAvoided = false;
+            link.isClosedByPeer = false;
+            link.largePackets.passed();
         }
         stopRelaying(host);
         if (host.isReachable()) {
@@ -158,13 +151,12 @@ final class Router {
     }
 
     private void updateLinks(Host host, long now) {
-        for (int number = 0; number < Knet.MAX_LINKS; number++) {
-            Link link = host.link(number);
-            if (link == null || !link.isUsable()) {
+        for (Link link : host.links()) {
+            if (!link.isUsable()) {
                 continue;
             }
             if (!link.isAvoided && link.isFailing(now) && hasWorkingLinkOtherThan(link, now)) {
-                LOG.info("link: host: {} link: {} is failing; using another link", host.id, number);
+                LOG.info("link: host: {} link: {} is failing; using another link", host.id, link.number);
                 link.avoid();
                 linkStates.routeChanged(host);
             } else if (link.isAvoided && hasRecovered(link, now)) {
@@ -192,9 +184,8 @@ final class Router {
     }
 
     private static boolean hasWorkingLinkOtherThan(Link failing, long now) {
-        for (int number = 0; number < Knet.MAX_LINKS; number++) {
-            Link link = failing.host.link(number);
-            if (link != null && link != failing && link.canTakeOver(now) && link.pings.isWorking(now)) {
+        for (Link link : failing.host.links()) {
+            if (link != failing && link.canTakeOver(now) && link.pings.isWorking(now)) {
                 return true;
             }
         }
@@ -202,9 +193,8 @@ final class Router {
     }
 
     private static boolean hasHealthyLink(Host host, long now) {
-        for (int number = 0; number < Knet.MAX_LINKS; number++) {
-            Link link = host.link(number);
-            if (link != null && link.isUsable() && !link.isAvoided && !link.isFailing(now)) {
+        for (Link link : host.links()) {
+            if (link.isUsable() && !link.isAvoided && !link.isFailing(now)) {
                 return true;
             }
         }
@@ -212,9 +202,8 @@ final class Router {
     }
 
     private static boolean hasLinkComingUp(Host host) {
-        for (int number = 0; number < Knet.MAX_LINKS; number++) {
-            Link link = host.link(number);
-            if (link != null && !link.isConnected() && link.heartbeat.hasPong() && link.pings.unansweredCount() <= 1) {
+        for (Link link : host.links()) {
+            if (!link.isConnected() && link.heartbeat.hasPong() && link.pings.unansweredCount() <= 1) {
                 return true;
             }
         }

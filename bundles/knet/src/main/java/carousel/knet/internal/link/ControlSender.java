@@ -1,7 +1,6 @@
 package carousel.knet.internal.link;
 
 import carousel.api.knet.DropReason;
-import carousel.api.knet.Knet;
 import carousel.api.knet.Route;
 import carousel.api.loop.EventLoop;
 import carousel.knet.internal.HandleCounters;
@@ -158,9 +157,8 @@ public final class ControlSender {
      */
     public void pingAllUntimed() {
         for (Host host : hosts.all()) {
-            for (int number = 0; number < Knet.MAX_LINKS; number++) {
-                Link link = host.link(number);
-                if (link != null && link.isEnabled()) {
+            for (Link link : host.links()) {
+                if (link.isEnabled()) {
                     ping(link, false);
                 }
             }

@@ -1,6 +1,5 @@
 package carousel.knet.internal.link;
 
-import carousel.api.knet.Knet;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.transport.TransportLink;
@@ -69,11 +68,8 @@ public final class Heartbeat {
         for (Host host : hosts.all()) {
             linkStates.checkProcessExit(host);
             boolean canPing = false;
-            for (int number = 0; number < Knet.MAX_LINKS; number++) {
-                Link link = host.link(number);
-                if (link != null) {
-                    canPing |= check(link, now, adjust);
-                }
+            for (Link link : host.links()) {
+                canPing |= check(link, now, adjust);
             }
             if (!canPing && !host.isReachable()) {
                 host.silence.pingSent(now); // count the peer as silent although no ping can be sent

@@ -10,6 +10,8 @@ import carousel.knet.internal.data.DuplicateWindow;
 import carousel.knet.internal.data.Reassembly;
 import carousel.knet.internal.data.ReassemblyPool;
 import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A peer node: its links, the links that currently carry data, and the receive state. */
@@ -37,7 +39,11 @@ public final class Host {
     public final RelayPath relay = new RelayPath();
     public final PlannedOutage plannedOutage = new PlannedOutage();
 
-    private final @Nullable Link[] links = new @Nullable Link[Knet.MAX_LINKS];
+    private final @Nullable Link[] linksByNumber = new @Nullable Link[Knet.MAX_LINKS];
+
+    /** Copied on every change, so that callbacks can add or remove links during an iteration. */
+    private Link[] links = new Link[0];
+
     private final @Nullable Link[] active = new @Nullable Link[Knet.MAX_LINKS];
     private int activeCount;
 
@@ -72,11 +78,17 @@ public final class Host {
     }
 
     public @Nullable Link link(int number) {
-        return links[number];
+        return linksByNumber[number];
     }
 
     public void setLink(int number, @Nullable Link link) {
-        links[number] = link;
+        linksByNumber[number] = link;
+        links = Arrays.stream(linksByNumber).filter(Objects::nonNull).toArray(Link[]::new);
+    }
+
+    /** Returns a snapshot of the links in number order. The caller must not modify the array. */
+    public Link[] links() {
+        return links;
     }
 
     /**
@@ -86,7 +98,7 @@ public final class Host {
     public @Nullable Link linkFrom(InetAddress source) {
         Link disabled = null;
         for (Link link : links) {
-            if (link != null && link.isFrom(source)) {
+            if (link.isFrom(source)) {
                 if (link.isSwitchedOn()) {
                     return link;
                 }
@@ -124,7 +136,7 @@ public final class Host {
             return active[0];
         }
         for (Link link : links) {
-            if (link != null && link.isEnabled()) {
+            if (link.isEnabled()) {
                 return link;
             }
         }
@@ -149,7 +161,7 @@ public final class Host {
     /** Returns false if the administrator has disabled or removed all links to the peer. */
     public boolean hasLinkSwitchedOn() {
         for (Link link : links) {
-            if (link != null && link.isSwitchedOn()) {
+            if (link.isSwitchedOn()) {
                 return true;
             }
         }
@@ -159,7 +171,7 @@ public final class Host {
     /** Returns whether a link other than this one could still carry data to the peer. */
     public boolean hasUsableLinkOtherThan(Link closing) {
         for (Link link : links) {
-            if (link != null && link != closing && link.isUsable() && !link.isClosedByPeer) {
+            if (link != closing && link.isUsable() && !link.isClosedByPeer) {
                 return true;
             }
         }
@@ -181,7 +193,7 @@ public final class Host {
         }
         long nextPingAgeNanos = isOnRoute(null) ? relay.pings().ageOfFirstPingAfter(now, pingNanos) : -1;
         for (Link link : links) {
-            if (link != null && isOnRoute(link)) {
+            if (isOnRoute(link)) {
                 nextPingAgeNanos = Math.max(nextPingAgeNanos, link.pings.ageOfFirstPingAfter(now, pingNanos));
             }
         }
@@ -262,7 +274,7 @@ public final class Host {
     private void chooseActive(LinkPolicy policy, boolean includeAvoided) {
         activeCount = 0;
         for (Link link : links) {
-            if (link == null || !link.isUsable() || (link.isAvoided && !includeAvoided)) {
+            if (!link.isUsable() || (link.isAvoided && !includeAvoided)) {
                 continue;
             }
             Link best = active[0];
@@ -382,9 +394,7 @@ public final class Host {
         hasSentData = false;
         lastTimedSequence = 0;
         for (Link link : links) {
-            if (link != null) {
-                link.peerRestarted();
-            }
+            link.peerRestarted();
         }
     }
 

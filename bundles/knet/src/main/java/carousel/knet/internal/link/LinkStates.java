@@ -1,6 +1,5 @@
 package carousel.knet.internal.link;
 
-import carousel.api.knet.Knet;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.LinkPolicy;
 import carousel.api.loop.EventLoop;
@@ -120,12 +119,9 @@ public final class LinkStates {
     /** Restarts path MTU discovery on all links, because the encryption or the discovery settings have changed. */
     public void rediscoverMtus() {
         for (Host host : hosts.all()) {
-            for (int number = 0; number < Knet.MAX_LINKS; number++) {
-                Link link = host.link(number);
-                if (link != null) {
-                    link.resetMtu(crypto.overhead());
-                    restartMtuDiscovery(link);
-                }
+            for (Link link : host.links()) {
+                link.resetMtu(crypto.overhead());
+                restartMtuDiscovery(link);
             }
             selectActiveLinks(host, false);
         }
@@ -236,9 +232,8 @@ public final class LinkStates {
     private void updateDataMtu() {
         int smallest = Integer.MAX_VALUE;
         for (Host host : hosts.all()) {
-            for (int number = 0; number < Knet.MAX_LINKS; number++) {
-                Link link = host.link(number);
-                if (link != null && link.isUsable()) {
+            for (Link link : host.links()) {
+                if (link.isUsable()) {
                     smallest = Math.min(smallest, link.mtu.effectiveDataMtuBytes(crypto.overhead()));
                 }
             }
