@@ -80,7 +80,8 @@ public final class BenchCommands {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new TimeoutException("Waited " + TIMEOUT_SECONDS + " s until " + description + ", in vain.");
+                throw new TimeoutException(
+                        "Timed out after " + TIMEOUT_SECONDS + " s waiting until " + description + ".");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
