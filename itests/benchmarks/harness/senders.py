@@ -25,7 +25,10 @@ def parse_flood(cluster: Cluster, output: str) -> Flood:
     result = json.loads(output)
     if result["lost"] or not result["sent"]:
         raise Failure(f"the sender of {cluster.system.name} lost {result['lost']} of its {result['sent']} messages")
-    return Flood(result["sent"], result["tps"])
+    # A C client can have a long backlog when it stops sending, so the time to receive that counts too. The bundle
+    # limits its pending messages and reports no such time.
+    rate = result["sent"] / (result["secs"] + result["drain"]) if "drain" in result else result["tps"]
+    return Flood(result["sent"], rate)
 
 
 class Sender(Protocol):

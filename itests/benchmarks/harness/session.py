@@ -7,12 +7,15 @@ import sys
 import tempfile
 from collections.abc import Iterable, Iterator
 from pathlib import Path
+from typing import TypeVar
 
 from harness import builds
 from harness.cluster import Cluster
 from harness.failure import Failure
 from harness.systems import System
 from harness.table import Table
+
+T = TypeVar("T")
 
 DEBIAN_PACKAGES = {"ip": "iproute2", "nsenter": "util-linux", "cc": "gcc", "corosync": "corosync", "mvn": "maven"}
 
@@ -23,11 +26,11 @@ def require(*programs: str) -> None:
             raise Failure(f"{program} is not installed (Debian package {DEBIAN_PACKAGES[program]})")
 
 
-class Session(contextlib.ExitStack):
-    """Owns the clusters, clients and temporary files of a benchmark, and removes them when it is closed."""
+class Session:
+    """Owns the clusters, clients and temporary files of a benchmark, and removes them when the stack is closed."""
 
-    def __init__(self, options: argparse.Namespace) -> None:
-        super().__init__()
+    def __init__(self, options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
+        self._stack = stack
         self.options = options
         self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="carousel-bench-")))
         self._distribution = "standard"
@@ -37,14 +40,16 @@ class Session(contextlib.ExitStack):
     @contextlib.contextmanager
     def scope(self) -> Iterator[None]:
         """Removes the clusters and clients that the block creates at its end."""
-        outer = self.pop_all()
+        outer = self._stack
         try:
-            yield
+            with contextlib.ExitStack() as self._stack:
+                yield
         finally:
-            try:
-                self.close()
-            finally:
-                self.push(outer)
+            self._stack = outer
+
+    def enter_context(self, resource: contextlib.AbstractContextManager[T]) -> T:
+        """Keeps a resource open until the current scope or the session ends."""
+        return self._stack.enter_context(resource)
 
     def build(self, *modules: str) -> None:
         if not self.options.no_build:
@@ -67,7 +72,7 @@ class Session(contextlib.ExitStack):
         """Creates the namespaces of a cluster, but starts no node."""
         require("ip", "nsenter", *["corosync"] * (system.tree is None or bool(system.daemons)))
         cluster = Cluster(system, size, self._home(system), self.directory)
-        self.callback(cluster.close)
+        self._stack.callback(cluster.close)
         cluster.create(crypto, self.options.sched_rr)
         return cluster
 
@@ -84,7 +89,7 @@ class Session(contextlib.ExitStack):
 
     def table(self, table: Table) -> Table:
         """Prints the table at the end of the session, so that a failure does not discard the earlier rounds."""
-        self.callback(table.print)
+        self._stack.callback(table.print)
         return table
 
     def rounds(self) -> Iterator[int]:

@@ -2,14 +2,15 @@
 
 A sender on node 1, the only member of its group, sends as fast as it can. Meanwhile, a real-time C client on node 2
 sends 100 small messages per second to node 3, which records the longest gap between deliveries. Collections are summed
-over the three nodes. The longest pause is that of any safepoint on any node, including the time to reach it.
+over the three nodes. The longest pause is that of any safepoint on any node, including the time to reach it. The
+resident memory is that of node 1 after the flood.
 
 The warm-up uses small messages only, so the first round includes the growth of the heap.
 """
 
 import argparse
 
-from harness import options, pacing, pauses, probe, systems
+from harness import options, pacing, pauses, probe, processes, systems
 from harness.clients import PacedClients
 from harness.senders import ClientSender, InProcessSender, Sender
 from harness.session import Session
@@ -34,8 +35,8 @@ def measure(clients: PacedClients, sender: Sender, size: int, seconds: float) ->
         values["messages/s"] = sender.flood(size, seconds).messages_per_second
 
     log = pauses.PauseLog(clients.cluster)
-    gap = probe.observe(clients, seconds, flood)
-    values.update(gap)
+    values.update(probe.observe(clients, seconds, flood))
+    values["resident, MB"] = processes.resident_megabytes(*clients.cluster.pids([1]))
     if found := log.read():
         values["full collections"] = found.full_collections
         values["young collections"] = found.young_collections

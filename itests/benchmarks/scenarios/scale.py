@@ -55,6 +55,8 @@ def measure(session: Session, cluster: Cluster, range_ends: list[int], table: Ta
         if sent != count:
             raise Failure(f"{cluster.system.name} took only {sent} of {count} messages in {RANGE_TIMEOUT_SECONDS} s")
         table.add(cluster.system.name, f"Messages {begin + 1:,} to {end:,}", {"CPU, µs": micros / count / len(pids)})
+    megabytes = sum(map(processes.resident_megabytes, pids)) / len(pids)
+    table.add(cluster.system.name, "Afterwards", {"resident, MB": megabytes})
 
 
 def run(session: Session, arguments: argparse.Namespace) -> None:

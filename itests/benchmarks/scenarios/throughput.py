@@ -1,8 +1,8 @@
 """Measures the throughput of one sender, with the same C client at both systems and with a sender inside the node.
 
 Node 1 of three sends as fast as flow control allows. The table shows the messages per second that are delivered to
-the sender. "C client" is Carousel with the client that Corosync has. "In-process" is Carousel with a Java bundle as the
-sender and the receivers. The baseline is measured in-process.
+the sender. "C client" is Carousel with the client that Corosync has. "Java" is Carousel with a bundle inside the nodes
+as the sender and the receivers. The baseline is measured like "Java".
 """
 
 import argparse
@@ -15,7 +15,7 @@ from harness.systems import BASELINE, CAROUSEL, COROSYNC
 from harness.table import Table, size_label
 
 C_CLIENT = "C client"
-IN_PROCESS = "In-process"
+IN_PROCESS = "Java"
 COLUMNS = (COROSYNC, C_CLIENT, IN_PROCESS, BASELINE)
 RATIOS = ((C_CLIENT, COROSYNC), (IN_PROCESS, COROSYNC), (IN_PROCESS, BASELINE))
 
