@@ -4,7 +4,6 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.FailoverStatus.Mode;
-import carousel.api.totem.NodeFault.Kind;
 import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.api.totem.RingState;
@@ -23,6 +22,8 @@ import java.util.concurrent.TimeUnit;
  * the measurements and changes the membership. A healthy ring runs no timer.
  */
 public final class Failover {
+    private static final int VISITS_TO_SETTLE = 2;
+
     private final RingContext context;
     private final RingStates states;
     private final Peers peers;
@@ -33,10 +34,14 @@ public final class Failover {
     private final QuarantinedPeers quarantinedPeers;
     private final LegacyQuarantine legacyQuarantine;
     private final Readmission readmission;
+    private final Departures departures;
     private final LoopTimer timer;
 
     /** Whether all members support fast eviction (protocol rule U-1). */
     private boolean isFast;
+
+    /** How many more token visits it takes until every member has installed the current ring (protocol rule U-8). */
+    private int visitsUntilSettled;
 
     private boolean isTokenLate;
     private long tokenSentNanos;
@@ -67,6 +72,7 @@ public final class Failover {
         quarantinedPeers = new QuarantinedPeers(peers, faults);
         legacyQuarantine = new LegacyQuarantine(context, peers);
         readmission = new Readmission(context, peers);
+        departures = new Departures(context, peers, faults, detector, readmission, quarantine, legacyQuarantine);
         timer = context.newTimer(() -> peers.withCachedNotes(this::check));
         tokenSentNanos = context.loop.nanoTime();
     }
@@ -129,6 +135,7 @@ public final class Failover {
      * whole.
      */
     public void visited(boolean isMessageStuck, long nowNanos) {
+        visitsUntilSettled = Math.max(0, visitsUntilSettled - 1);
         if (!isMessageStuck) {
             progressAtNanos = nowNanos;
         } else if (isEnabled()) {
@@ -179,7 +186,7 @@ public final class Failover {
         publish();
         if (isStalled() || isMessageStuck || quarantine.isActive() || quality.isBadNow() || legacyQuarantine.isBusy()) {
             probePaths();
-        } else if (!published.isDegraded() && !areNotesWanted() && areMembersResponsive()) {
+        } else if (!published.isDegraded() && !published.wantsNotes() && !areNotesWanted() && areMembersResponsive()) {
             timer.cancel();
         }
     }
@@ -224,6 +231,7 @@ public final class Failover {
         boolean withdraw = mustWithdraw;
         mustWithdraw = false;
         NodeSet candidates = states.gathering().expectedMembers();
+        detector.trackNewcomers(candidates);
         if (candidates.size() <= 1) {
             return;
         }
@@ -278,7 +286,7 @@ public final class Failover {
                 isTokenOverdue(timing().lateNanos()),
                 hasMajority(),
                 quality.isDegraded(),
-                quality.wantsNotes(),
+                quality.wantsNotes() || legacyQuarantine.wantsNotes(),
                 areNotesWanted() && Math.floorMod(checkedNanos / timing().lateNanos(), 2) == 0,
                 context.installedRingId.sequence(),
                 peers.settings().evictionMillis(),
@@ -303,46 +311,14 @@ public final class Failover {
             return;
         }
         isQuorumDenied = false;
+        visitsUntilSettled = context.members.size() > 1 ? VISITS_TO_SETTLE : 0;
         isFast = legacyMembers().isEmpty();
         readmission.installed();
-        NodeSet silent = peers.select(lost, id -> !context.members.contains(id) && peers.isSilent(id));
-        if (!peers.isMajority(lost)) {
-            silent.toList().forEach(this::evicted);
-        } else if (!quarantine.isActive() && !lost.allMatch(this::hasExited)) {
-            peers.select(lost, id -> !context.members.contains(id)).toList().forEach(readmission::separated);
-            String cause = silent.isEmpty()
-                    ? "they formed a ring without this node, for example because it was paused"
-                    : "node " + Integer.toUnsignedString(silent.get(0)) + " has not responded for "
-                            + silence(silent.get(0));
-            faults.add(context.nodeId, Kind.ISOLATED, "was separated from " + FaultLog.nodes(lost) + ": " + cause);
+        if (departures.record(lost)) {
             quality.reset();
-            quarantine.separated();
         }
         publish();
         scheduleCheck();
-    }
-
-    private boolean hasExited(int nodeId) {
-        return !peers.isSilent(nodeId) && !peers.isReachable(nodeId);
-    }
-
-    private void evicted(int nodeId) {
-        NodeSet observers =
-                peers.select(context.members, id -> detector.reportsSilent(id, nodeId, timing().responsiveNanos()));
-        faults.add(
-                nodeId,
-                Kind.UNRESPONSIVE,
-                "was removed from the ring: it has not responded for " + silence(nodeId)
-                        + (observers.isEmpty() ? "" : ", as confirmed by " + FaultLog.nodes(observers)));
-        if (peers.isLegacy(nodeId)) {
-            legacyQuarantine.evicted(nodeId);
-        } else {
-            readmission.separated(nodeId);
-        }
-    }
-
-    private String silence(int nodeId) {
-        return FaultLog.seconds(peers.links().unansweredNanos(nodeId));
     }
 
     /**
@@ -355,7 +331,7 @@ public final class Failover {
 
     /** Returns whether a node may be added to the candidates for the next ring. */
     public boolean admits(int nodeId) {
-        if (quarantine.isActive()) {
+        if (quarantine.isActive() || isSettling()) {
             return false;
         }
         // If neither this ring nor the other node's ring has a majority, they merge without any check.
@@ -366,6 +342,14 @@ public final class Failover {
         }
         probePaths();
         return false;
+    }
+
+    /**
+     * Returns whether other members may not have installed this node's new ring yet. A merge would now interrupt their
+     * recovery, so they would keep their list of failed nodes and reject the merging ring again (protocol rule U-8).
+     */
+    private boolean isSettling() {
+        return isEnabled() && visitsUntilSettled > 0 && states.is(RingState.OPERATIONAL);
     }
 
     /**

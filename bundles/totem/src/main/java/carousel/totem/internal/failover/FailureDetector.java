@@ -3,6 +3,9 @@ package carousel.totem.internal.failover;
 import carousel.api.knet.Connectivity;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Decides which members have failed, and whether this node is the one that is cut off (protocol rules U-2 to U-4). */
@@ -10,9 +13,30 @@ final class FailureDetector {
     private final RingContext context;
     private final Peers peers;
 
+    /** When each candidate that is not a member was first seen, by node id. */
+    private final Map<Integer, Long> newcomerSinceNanos = new HashMap<>();
+
     FailureDetector(RingContext context, Peers peers) {
         this.context = context;
         this.peers = peers;
+    }
+
+    /** Records since when non-members have been candidates. Call it before each {@link #failed}. */
+    void trackNewcomers(NodeSet candidates) {
+        List<Integer> newcomers =
+                peers.select(candidates, id -> !context.members.contains(id)).toList();
+        newcomerSinceNanos.keySet().retainAll(newcomers);
+        newcomers.forEach(id -> newcomerSinceNanos.putIfAbsent(id, context.loop.nanoTime()));
+    }
+
+    /**
+     * Returns whether a non-member has only just become a candidate. Its silence may then date from before it started,
+     * because another node can name it before its first response arrives here.
+     */
+    private boolean isNewcomer(int nodeId) {
+        Long sinceNanos = newcomerSinceNanos.get(nodeId);
+        return sinceNanos != null
+                && context.loop.nanoTime() - sinceNanos < peers.timing().tokenNanos();
     }
 
     /**
@@ -21,7 +45,8 @@ final class FailureDetector {
      * still reach those nodes.
      */
     NodeSet failed(NodeSet candidates, boolean isTokenOverdue) {
-        NodeSet suspects = peers.select(candidates, id -> !peers.isLegacy(id) && !peers.isResponsive(id));
+        NodeSet suspects =
+                peers.select(candidates, id -> !peers.isLegacy(id) && !peers.isResponsive(id) && !isNewcomer(id));
         if (suspects.isEmpty()) {
             return suspects;
         }

@@ -64,6 +64,11 @@ final class HoldDown {
         healthySinceNanos = context.loop.nanoTime();
     }
 
+    /** Returns how long the links have been healthy during the current quarantine. */
+    long healthyNanos() {
+        return context.loop.nanoTime() - healthySinceNanos;
+    }
+
     void end(boolean byAdministrator) {
         reason = null;
         lastEventNanos = context.loop.nanoTime();
@@ -85,7 +90,7 @@ final class HoldDown {
 
     /** Returns the seconds until the quarantine may end, rounded up, or 0 if the node is not quarantined. */
     int remainingSeconds() {
-        long nanos = isActive() ? durationNanos() - (context.loop.nanoTime() - healthySinceNanos) : 0;
+        long nanos = isActive() ? durationNanos() - healthyNanos() : 0;
         return (int) Math.max(0, Math.ceil(nanos / 1e9));
     }
 }

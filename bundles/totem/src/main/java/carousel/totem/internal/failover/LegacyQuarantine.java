@@ -1,5 +1,6 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.knet.Connectivity;
 import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
@@ -130,7 +131,9 @@ final class LegacyQuarantine {
      * for all members may just be paused, and is left to the token timeout.
      */
     private boolean isBad(int nodeId) {
-        return peers.isSlow(nodeId) || (!peers.isResponsive(nodeId) && isReachedByAMember(nodeId));
+        boolean isBroken = !peers.isResponsive(nodeId)
+                && isReachedByAMember(nodeId, peers.timing().responsiveNanos());
+        return (peers.isSlow(nodeId) || isBroken) && !peers.hadPlannedOutage(nodeId);
     }
 
     private void judge(Suspect suspect, boolean isBad, long elapsedNanos) {
@@ -157,17 +160,39 @@ final class LegacyQuarantine {
             suspect.holdDown.restart();
         }
         // A node that no member has reached for a long time is down. End its quarantine, or it would be probed forever.
-        boolean isDown =
-                nowNanos - suspect.reachableAtNanos > peers.timing().memoryNanos() && !isReachedByAMember(nodeId);
+        long memoryNanos = peers.timing().memoryNanos();
+        boolean isDown = nowNanos - suspect.reachableAtNanos > memoryNanos && !isReachedByAMember(nodeId, memoryNanos);
         if (suspect.holdDown.remainingSeconds() == 0 || isDown) {
             suspect.holdDown.end(false);
         }
     }
 
-    private boolean isReachedByAMember(int nodeId) {
-        return !peers.select(context.members, id -> !peers.isLegacy(id) && peers.isResponsive(id))
-                .allMatch(id -> peers.links().reportedUnansweredNanos(id, nodeId)
-                        > peers.timing().lateNanos());
+    /**
+     * Returns whether a member was heard from within {@code maxAgeNanos} and last reported the node as responding. The
+     * entry about the node may be older than that, because a member reports a silence as soon as it begins.
+     */
+    private boolean isReachedByAMember(int nodeId, long maxAgeNanos) {
+        Connectivity links = peers.links();
+        return !peers.select(
+                        context.members,
+                        id -> !peers.isLegacy(id)
+                                && peers.isResponsive(id)
+                                && links.noteAgeNanos(id) < maxAgeNanos
+                                && links.reportAgeNanos(id, nodeId) != Long.MAX_VALUE
+                                && links.reportedUnansweredNanos(id, nodeId)
+                                        <= peers.timing().lateNanos())
+                .isEmpty();
+    }
+
+    /** Returns whether a legacy member is silent, so that {@link #isBad} needs fresh reports from the other members. */
+    boolean wantsNotes() {
+        return !peers.select(
+                        context.members,
+                        id -> peers.isLegacy(id)
+                                && !isExcluded(id)
+                                && peers.links().unansweredNanos(id)
+                                        > peers.timing().lateNanos())
+                .isEmpty();
     }
 
     /** Returns the legacy nodes that this node wants quarantined. */

@@ -12,11 +12,15 @@ import carousel.totem.internal.RingContext;
 final class PathQuality {
     private static final int RECOVERY_DIVISOR = 10;
 
-    /** Time with bad paths is multiplied by this factor while a missing message blocks all deliveries. */
-    private static final int STUCK_WEIGHT = 3;
+    /**
+     * Time with bad paths is multiplied by this factor while a missing message or repeated interruptions block all
+     * deliveries.
+     */
+    private static final int BLOCKED_WEIGHT = 3;
 
     private final RingContext context;
     private final Peers peers;
+    private final Interruptions interruptions;
     private long badNanos;
 
     /**
@@ -32,15 +36,17 @@ final class PathQuality {
     PathQuality(RingContext context, Peers peers) {
         this.context = context;
         this.peers = peers;
+        interruptions = new Interruptions(context, peers);
     }
 
     /** Updates the accumulated time with bad paths: it grows if the paths are bad now, and otherwise shrinks. */
     void update(long elapsedNanos) {
         boolean wasPaused = peers.links().sinceOwnPauseNanos() < peers.timing().responsiveNanos();
-        isBadNow = !wasPaused && peers.isMajority(peers.select(id -> peers.isSlow(id) || isInterrupted(id)));
-        long changeNanos = isBadNow
-                ? elapsedNanos * (peers.isMessageStuck() ? STUCK_WEIGHT : 1)
-                : -elapsedNanos / RECOVERY_DIVISOR;
+        interruptions.update();
+        boolean isBlocked = peers.isMessageStuck() || peers.isMajority(peers.select(interruptions::isRepeated));
+        isBadNow = !wasPaused && peers.isMajority(peers.select(this::isBad));
+        long changeNanos =
+                isBadNow ? elapsedNanos * (isBlocked ? BLOCKED_WEIGHT : 1) : -elapsedNanos / RECOVERY_DIVISOR;
         badNanos = bounded(badNanos + changeNanos);
         areOthersDegraded = !peers.select(id -> peers.isReachable(id)
                         && (peers.note(id).isDegraded() || peers.note(id).quarantine() == Reason.SLOW))
@@ -49,6 +55,10 @@ final class PathQuality {
             blamedSinceNanos = context.loop.nanoTime();
         }
         blamedNanos = peers.isMajority(peers.select(this::mayBeFine)) ? bounded(blamedNanos + changeNanos) : 0;
+    }
+
+    private boolean isBad(int nodeId) {
+        return (peers.isSlow(nodeId) || interruptions.isInterrupted(nodeId)) && !peers.hadPlannedOutage(nodeId);
     }
 
     private long bounded(long nanos) {
@@ -64,17 +74,6 @@ final class PathQuality {
     }
 
     /**
-     * Returns whether the path to a member is silent or very lossy. Always false for a member with Corosync's timing,
-     * because its silence may only mean that it is paused.
-     */
-    private boolean isInterrupted(int nodeId) {
-        return context.members.contains(nodeId)
-                && !peers.isLegacy(nodeId)
-                && (peers.links().unansweredNanos(nodeId) > peers.timing().slowNanos()
-                        || peers.links().lossPercent(nodeId) >= Peers.MAX_LOSS_PERCENT);
-    }
-
-    /**
      * Returns the accumulated time with bad paths that triggers a quarantine. It exceeds the eviction time, so a single
      * long outage leads to an eviction instead.
      */
@@ -87,6 +86,7 @@ final class PathQuality {
         badNanos = 0;
         blamedNanos = 0;
         isBadNow = false;
+        interruptions.clear();
     }
 
     /**
@@ -102,11 +102,13 @@ final class PathQuality {
     }
 
     /**
-     * Returns whether this node recently paused or had bad paths, which may explain the bad paths that its peers see.
+     * Returns whether this node recently paused, had bad paths or was cut off by a planned change, which may explain the
+     * bad paths that its peers see.
      */
     boolean isDegraded() {
         return badNanos > 0
-                || peers.links().sinceOwnPauseNanos() < 3 * peers.timing().tokenNanos();
+                || peers.links().sinceOwnPauseNanos() < 3 * peers.timing().tokenNanos()
+                || peers.isMajorityWithSelf(peers.select(id -> peers.isReachable(id) && peers.hadPlannedOutage(id)));
     }
 
     /** Returns whether this node's paths have been bad for too long while a majority reports no trouble. */

@@ -21,9 +21,12 @@ final class Peers {
 
     /**
      * A path that loses at least this percentage of round trips is unhealthy. Such loss delays the ring if a node with
-     * Corosync's timing retransmits the token late, or if a fragmented message never arrives whole.
+     * Corosync's timing retransmits the token late.
      */
     private static final int MAX_HEALTHY_LOSS_PERCENT = 28;
+
+    /** The percentage of lost round trips that explains why a fragmented message never arrives whole. */
+    private static final int MAX_STUCK_LOSS_PERCENT = 20;
 
     private final RingContext context;
     private final NodeSet configured = new NodeSet();
@@ -136,10 +139,16 @@ final class Peers {
 
     /** Returns whether the path to a reachable node is so slow or lossy that it would delay the ring. */
     boolean isSlow(int nodeId) {
-        int maxLossPercent = hasLegacyPeer || isMessageStuck ? MAX_HEALTHY_LOSS_PERCENT : MAX_LOSS_PERCENT;
         return isReachable(nodeId)
                 && (links().roundTripNanos(nodeId) > timing.slowNanos()
-                        || links().lossPercent(nodeId) >= maxLossPercent);
+                        || links().lossPercent(nodeId) >= maxLossPercent());
+    }
+
+    private int maxLossPercent() {
+        if (isMessageStuck) {
+            return MAX_STUCK_LOSS_PERCENT;
+        }
+        return hasLegacyPeer ? MAX_HEALTHY_LOSS_PERCENT : MAX_LOSS_PERCENT;
     }
 
     boolean isHealthy(int nodeId) {
@@ -147,6 +156,16 @@ final class Peers {
                 && isResponsive(nodeId)
                 && !isSlow(nodeId)
                 && links().lossPercent(nodeId) < MAX_HEALTHY_LOSS_PERCENT;
+    }
+
+    /**
+     * Returns whether a planned change, such as the replacement of a transport, has recently interrupted the path to a
+     * node. Neither end is then blamed for that path (protocol rule Q-8). The ring can take Corosync's token and
+     * consensus timeouts to react to an interruption, so it counts as recent for that long.
+     */
+    boolean hadPlannedOutage(int nodeId) {
+        return links().sincePlannedOutageNanos(nodeId)
+                < TimeUnit.MILLISECONDS.toNanos(context.settings.tokenMillis() + context.settings.consensusMillis());
     }
 
     /**

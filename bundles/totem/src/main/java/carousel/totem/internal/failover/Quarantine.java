@@ -87,7 +87,19 @@ final class Quarantine {
             release("its links have been healthy for " + FaultLog.seconds(holdDown.durationNanos()));
         } else if (nowNanos - dispensableAtNanos >= graceNanos) {
             release("the reachable nodes need this node's vote for quorum");
+        } else if (holdDown.healthyNanos() >= peers.timing().tokenNanos() && wouldBeNeededAfterAStop(outside)) {
+            release("its links are healthy, and the other nodes would lose quorum if one of them stopped");
         }
+    }
+
+    /**
+     * Returns whether the other nodes all use Corosync's timing and have no vote to spare. When one of them stops, the
+     * rest form their new ring within milliseconds, before this node could offer its vote.
+     */
+    private boolean wouldBeNeededAfterAStop(NodeSet outside) {
+        NodeSet available = peers.select(outside, id -> !peers.note(id).isQuarantined());
+        return available.allMatch(peers::isLegacy)
+                && !available.allMatch(stopped -> peers.isMajority(peers.select(available, id -> id != stopped)));
     }
 
     private boolean mayBeNeededBy(NodeSet outside) {

@@ -394,6 +394,12 @@ public final class Gathering {
         self.setTo(context.nodeId);
         NodeSet remaining = new NodeSet();
         remaining.setToDifference(proc, self);
+        // Name the quarantined nodes that the others need for quorum, because a daemon would not wait for them
+        // otherwise
+        // (protocol rule Q-4).
+        NodeSet survivors = new NodeSet();
+        survivors.setToDifference(remaining, failed);
+        remaining.addAll(states.failover().neededFor(survivors));
         NodeSet others = new NodeSet();
         others.setToDifference(failed, self);
         int length = Join.length(remaining.size(), others.size() + 1);

@@ -9,6 +9,13 @@ import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.NodeFault;
 import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
+import carousel.api.totem.RingId;
+import carousel.api.totem.RingState;
+import carousel.api.totem.Totem;
+import carousel.totem.internal.wire.Join;
+import carousel.totem.internal.wire.MergeDetect;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +118,39 @@ class FailoverTest {
     }
 
     @Test
+    void U2_givesANewCandidateTimeToRespond() {
+        TestCluster cluster = new TestCluster(3);
+        cluster.node(3).isCut = true;
+        cluster.runMillis(10_000);
+        ByteBuffer join = ByteBuffer.allocate(Join.length(3, 0)).order(ByteOrder.LITTLE_ENDIAN);
+        Join.put(join, 0, 2, 2, cluster.node(2).totem.status().ring().sequence(), 3, 0);
+        join.position(Join.procList(0)).putInt(1).putInt(2).putInt(3).clear();
+        cluster.node(1).rings.clear();
+
+        cluster.node(1).totem.received(2, join);
+
+        assertBetween(
+                3000, 3500, cluster.millisUntil(() -> !cluster.node(1).rings.isEmpty()));
+    }
+
+    @Test
+    void U8_ignoresOtherRingsUntilAllMembersHaveInstalledTheRing() {
+        TestCluster cluster = new TestCluster(4);
+        Totem totem = cluster.node(1).totem;
+        ByteBuffer foreign = ByteBuffer.allocate(MergeDetect.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+        MergeDetect.put(foreign, 0, 4, new RingId(4, 1000));
+        cluster.node(4).totem.leave(() -> {});
+        cluster.millisUntilSize(1, 3);
+
+        totem.received(4, foreign.duplicate().order(ByteOrder.LITTLE_ENDIAN));
+        assertEquals(RingState.OPERATIONAL, totem.status().state());
+
+        cluster.runMillis(20);
+        totem.received(4, foreign);
+        assertEquals(RingState.GATHER, totem.status().state());
+    }
+
+    @Test
     void Q1_Q3_quarantinesAFlappingNodeAndDoublesTheTime() {
         TestCluster cluster = withQuarantinedNode();
         assertEquals(List.of(3), quarantined(cluster, 1));
@@ -190,6 +230,68 @@ class FailoverTest {
         cluster.node(2).totem.leave(() -> {});
 
         assertBetween(0, 1500, cluster.millisUntil(() -> cluster.node(1).ring.equals(List.of(1, 3))));
+    }
+
+    @Test
+    void Q4_healthyNodeRejoinsEarlyIfTheDaemonsHaveNoVoteToSpare() {
+        TestCluster cluster = withQuarantinedNode(1, 2);
+        assertBetween(1900, 3000, cluster.millisUntilSize(1, 3));
+        cluster.runMillis(100);
+        cluster.node(1).rings.clear();
+
+        cluster.node(2).totem.leave(() -> {});
+        cluster.runMillis(1000);
+
+        assertEquals(List.of(List.of(1, 3)), cluster.node(1).rings);
+    }
+
+    @Test
+    void Q4_nodeStaysOutWhileTheDaemonsHaveAVoteToSpare() {
+        TestCluster cluster = new TestCluster(5, 1, 2, 3, 4);
+        cluster.node(5).roundTripMillis = 900;
+        cluster.millisUntilSize(1, 4);
+        cluster.node(5).roundTripMillis = 0;
+
+        assertBetween(9900, 11_500, cluster.millisUntilSize(1, 5));
+    }
+
+    @Test
+    void Q4_leavingNodeMakesADaemonWaitForTheQuarantinedNode() {
+        TestCluster cluster = withQuarantinedNode(1);
+        cluster.node(1).rings.clear();
+
+        cluster.node(2).totem.leave(() -> {});
+        cluster.runMillis(1000);
+
+        assertEquals(List.of(List.of(1, 3)), cluster.node(1).rings);
+    }
+
+    @Test
+    void Q7_outdatedReportsDoNotMakeAPausedDaemonLookReachable() {
+        TestCluster cluster = new TestCluster(3, 3);
+        cluster.node(1).rings.clear();
+        cluster.node(2).areReportsLost = true;
+        cluster.node(3).isPaused = true;
+        cluster.runMillis(2900);
+        cluster.node(3).isPaused = false;
+        cluster.runMillis(10_000);
+
+        assertEquals(List.of(), cluster.node(1).rings);
+    }
+
+    /** The shorter outage would count as an interrupted path, and the longer one causes an eviction. */
+    @ParameterizedTest
+    @ValueSource(ints = {2000, 5000})
+    void Q8_plannedOutagesNeverCauseAQuarantine(int outageMillis) {
+        TestCluster cluster = new TestCluster(3);
+        cluster.node(3).isCutPlanned = true;
+        for (int i = 0; i < 8; i++) {
+            cluster.node(3).isCut = true;
+            cluster.runMillis(outageMillis);
+            cluster.node(3).isCut = false;
+            cluster.runMillis(1500);
+            assertEquals(List.of(1, 2, 3), cluster.node(1).ring);
+        }
     }
 
     @ParameterizedTest

@@ -77,7 +77,9 @@ final class TestCluster {
         final List<List<Integer>> rings = new ArrayList<>();
         List<Integer> ring = List.of();
         boolean isCut;
+        boolean isCutPlanned;
         boolean isPaused;
+        boolean areReportsLost;
         long roundTripMillis;
         int lossPercent;
 
@@ -85,6 +87,8 @@ final class TestCluster {
         private final boolean isCapable;
         private final ManualLoop loop = new ManualLoop();
         private long resumedAtMillis = -1;
+        private long plannedOutageAtMillis = -1;
+        private final Map<List<Integer>, Long> reportedSilenceNanos = new HashMap<>();
         private final List<Runnable> inbox = new ArrayList<>();
         private final Map<Integer, Long> answeredAtMillis = new HashMap<>();
         private final Map<Integer, Long> noteAtMillis = new HashMap<>();
@@ -98,6 +102,9 @@ final class TestCluster {
         }
 
         private void step() {
+            if (isCut && isCutPlanned) {
+                plannedOutageAtMillis = nowMillis;
+            }
             if (isPaused) {
                 loop.sleepMillis(STEP_MILLIS);
                 resumedAtMillis = nowMillis;
@@ -106,7 +113,9 @@ final class TestCluster {
             for (Member peer : members) {
                 if (peer != this && !isCut && !peer.isCut && !peer.isPaused) {
                     answeredAtMillis.put(peer.id, nowMillis);
-                    if (nowMillis % REPORT_MILLIS == 0) {
+                    if (nowMillis % REPORT_MILLIS == 0 && !peer.areReportsLost) {
+                        members.forEach(other ->
+                                reportedSilenceNanos.put(List.of(peer.id, other.id), peer.unansweredNanos(other.id)));
                         notes.put(peer.id, peer.ownNote);
                         noteAtMillis.put(peer.id, nowMillis);
                         totem.connectivityChanged();
@@ -178,13 +187,19 @@ final class TestCluster {
         }
 
         @Override
+        public long sincePlannedOutageNanos(int hostId) {
+            long atMillis = Math.max(plannedOutageAtMillis, node(hostId).plannedOutageAtMillis);
+            return atMillis < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(nowMillis - atMillis);
+        }
+
+        @Override
         public long reportAgeNanos(int observerId, int hostId) {
             return noteAgeNanos(observerId);
         }
 
         @Override
         public long reportedUnansweredNanos(int observerId, int hostId) {
-            return node(observerId).unansweredNanos(hostId);
+            return reportedSilenceNanos.getOrDefault(List.of(observerId, hostId), 0L);
         }
 
         @Override
