@@ -24,8 +24,8 @@ public interface ProcessControl {
      * Enables real-time round-robin scheduling for the calling thread, and for the JVM threads that it waits for during
      * garbage collection.
      *
-     * <p>From then on, the JIT compiler threads are monitored. While real-time threads starve them of CPU time, they
-     * also run in real time, at the lowest priority. No other thread is affected, including threads that the caller
+     * <p>The JIT compilers and the JVM's other support threads share locks with the caller, so they get the lowest
+     * real-time priority, within a budget of CPU time. No other thread is affected, including threads that the caller
      * starts.
      *
      * @return the priority that was set, which is the system's maximum

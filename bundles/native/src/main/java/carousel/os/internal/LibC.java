@@ -116,6 +116,9 @@ final class LibC {
 
     static native int sched_get_priority_min(int policy);
 
+    /** See clock_gettime(2); the array receives the seconds and the nanoseconds. */
+    static native int clock_gettime(int clockId, long[] time);
+
     static native int setpriority(int which, int who, int nice);
 
     /** See getaddrinfo(3); returns the error code instead of setting errno. */

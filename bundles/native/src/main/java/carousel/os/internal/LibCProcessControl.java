@@ -33,12 +33,14 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
     private static final int CALLING_THREAD = 0;
     private static final int ESRCH = 3;
 
+    private static final long STOP_TIMEOUT_MILLIS = 3000;
+
     private static final Path PROCESS = Path.of("/proc/self");
 
     private final RootCgroup rootCgroup = new RootCgroup(Path.of("/sys/fs/cgroup"));
 
     /** Guarded by this. */
-    private @Nullable Thread boosterThread;
+    private @Nullable Thread budgetThread;
 
     /**
      * Loads the C library.
@@ -96,7 +98,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
         for (int collector : ProcessThreads.named("VM Thread", "GC Thread")) {
             schedule(collector, priority);
         }
-        watchCompilers(priority - 1);
+        startBudget(priority);
         return priority;
     }
 
@@ -108,53 +110,69 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
     }
 
     /**
-     * Starts the {@link CompilerBooster} thread. That thread needs real-time priority, or it would be starved of CPU
-     * like the JIT compiler threads that it boosts.
+     * Starts the thread that applies the {@link SupportThreadBudget}. It has the priority of the event loop, so that it
+     * gets a turn even while the loop spins.
      */
-    private synchronized void watchCompilers(int priority) {
-        if (boosterThread != null) {
+    private synchronized void startBudget(int priority) {
+        if (budgetThread != null) {
             return;
         }
-        Thread watch = new Thread(() -> watch(priority), "carousel-compilers");
-        watch.setDaemon(true);
-        boosterThread = watch;
-        watch.start();
+        Thread thread = new Thread(() -> applyBudget(priority), "carousel-compilers");
+        thread.setDaemon(true);
+        budgetThread = thread;
+        thread.start();
     }
 
-    private static void watch(int priority) {
-        try (ProcessThreads threads = new ProcessThreads(LibCProcessControl::setCompilerRealTime)) {
-            CompilerBooster watch = new CompilerBooster(threads);
+    private static void applyBudget(int priority) {
+        try {
             schedule(CALLING_THREAD, priority);
-            try {
-                while (true) {
-                    Thread.sleep(watch.poll(System.nanoTime()));
-                }
-            } catch (InterruptedException e) {
-                watch.endBoosts(); // the bundle is stopping
-            }
         } catch (SchedulingRefusedException e) {
-            LOGGER.debug("Cannot raise the priority of JIT compiler threads that get no CPU time", e);
+            LOGGER.warn("The JIT compiler threads keep their normal priority: {}", e.getMessage());
+            return;
+        }
+        SupportThreadBudget budget =
+                new SupportThreadBudget(new ProcessThreads(LibCProcessControl::scheduleSupportThread));
+        try {
+            budget.start(System.nanoTime());
+            while (true) {
+                Thread.sleep(SupportThreadBudget.POLL_MILLIS);
+                budget.poll(System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            LOGGER.debug("The JIT compiler threads return to normal priority, because the bundle stops.");
+        } finally {
+            budget.stop();
         }
     }
 
-    private static void setCompilerRealTime(int threadId, boolean realTime) {
+    /** Omits SCHED_RESET_ON_FORK, because compiler threads start further compiler threads, which must inherit this. */
+    private static void scheduleSupportThread(int threadId, boolean realTime) {
         int[] priority = {realTime ? LibC.sched_get_priority_min(SCHED_RR) : 0};
-        if (LibC.sched_setscheduler(threadId, (realTime ? SCHED_RR : SCHED_OTHER) | SCHED_RESET_ON_FORK, priority)
-                != 0) {
-            LOGGER.debug(
-                    "Cannot change the scheduling of compiler thread {}: {}",
+        if (LibC.sched_setscheduler(threadId, realTime ? SCHED_RR : SCHED_OTHER, priority) != 0
+                && Native.getLastError() != ESRCH) {
+            LOGGER.warn(
+                    "Cannot change the scheduling of JVM thread {}: {}",
                     threadId,
                     LibC.failure().getMessage());
         }
     }
 
-    /** Stops boosting starved JIT compiler threads. Other threads keep their scheduling. */
+    /**
+     * Returns the JVM's support threads to normal scheduling, and waits for that, so that it cannot undo the work of a
+     * replacement bundle. Other threads keep their scheduling.
+     */
     @Override
     public synchronized void close() {
-        Thread watch = boosterThread;
-        boosterThread = null;
-        if (watch != null) {
-            watch.interrupt();
+        Thread thread = budgetThread;
+        budgetThread = null;
+        if (thread == null) {
+            return;
+        }
+        thread.interrupt();
+        try {
+            thread.join(STOP_TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

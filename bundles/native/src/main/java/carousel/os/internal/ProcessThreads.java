@@ -1,27 +1,44 @@
 package carousel.os.internal;
 
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the state of this process's threads from proc(5). If a thread has exited or /proc is missing, the methods
- * return values that trigger no action. The caller polls from a real-time thread, so files are kept open and thread
- * names are cached.
+ * Reads the state of this process's threads from proc(5) and their CPU clocks. If a thread has exited or /proc is
+ * missing, the methods return values that trigger no action. Not thread-safe.
  */
-final class ProcessThreads implements CompilerBooster.Threads, AutoCloseable {
-    private static final Path TASKS = Path.of("/proc/self/task");
+final class ProcessThreads implements SupportThreadBudget.Threads {
+    private static final String TASKS = "/proc/self/task/";
+
+    /**
+     * The HotSpot threads that hold locks that the event loop needs, or that a safepoint waits for, and that run no
+     * application code. Linux truncates thread names to 15 characters.
+     */
+    private static final Set<String> SUPPORT_THREADS = Set.of(
+            "C1 CompilerThre",
+            "C2 CompilerThre",
+            "Sweeper thread",
+            "Service Thread",
+            "Monitor Deflati",
+            "Reference Handl",
+            "VM Periodic Tas");
+
+    private static final int CLOCK_PROCESS_CPUTIME_ID = 2;
+
+    /** The low three bits of the id of a thread's CPU clock; see pthread_getcpuclockid(3). */
+    private static final int THREAD_CLOCK_BITS = 6;
+
+    /** More than a thread's name, or the fields of {@code stat} up to its state, can take. */
+    private static final int READ_BYTES = 64;
 
     /** Changes the scheduling of a thread. A thread that has exited is ignored. */
     interface Scheduler {
@@ -29,9 +46,10 @@ final class ProcessThreads implements CompilerBooster.Threads, AutoCloseable {
     }
 
     private final Scheduler scheduler;
-    private final Map<Integer, Boolean> known = new HashMap<>();
-    private final Map<String, RandomAccessFile> files = new HashMap<>();
-    private final byte[] bytes = new byte[512];
+    private final long[] timespec = new long[2];
+
+    /** Whether each thread of the last scan is a support thread. It saves reading every name at each scan. */
+    private Map<Integer, Boolean> known = Map.of();
 
     ProcessThreads(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -39,50 +57,43 @@ final class ProcessThreads implements CompilerBooster.Threads, AutoCloseable {
 
     /** Returns the ids of the threads whose names start with one of these prefixes. */
     static int[] named(String... names) {
-        return threads(threadId -> {
-            String name = name(threadId);
-            return Stream.of(names).anyMatch(name::startsWith);
-        });
+        return Arrays.stream(all())
+                .filter(threadId -> Stream.of(names).anyMatch(name(threadId)::startsWith))
+                .toArray();
     }
 
-    private static int[] threads(IntPredicate wanted) {
-        try (DirectoryStream<Path> threads = Files.newDirectoryStream(TASKS)) {
-            IntStream.Builder found = IntStream.builder();
-            for (Path thread : threads) {
-                int threadId = Integer.parseInt(thread.getFileName().toString());
-                if (wanted.test(threadId)) {
-                    found.add(threadId);
-                }
-            }
-            return found.build().toArray();
-        } catch (IOException e) {
-            return new int[0];
-        }
+    private static int[] all() {
+        String[] names = new File(TASKS).list();
+        return names == null
+                ? new int[0]
+                : Stream.of(names).mapToInt(Integer::parseInt).toArray();
     }
 
     private static String name(int threadId) {
-        try {
-            return Files.readString(TASKS.resolve(threadId + "/comm")).strip();
+        return read(threadId + "/comm").strip();
+    }
+
+    private static String read(String file) {
+        try (InputStream input = new FileInputStream(TASKS + file)) {
+            byte[] bytes = new byte[READ_BYTES];
+            return new String(bytes, 0, Math.max(0, input.read(bytes)), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             return "";
         }
     }
 
     @Override
-    public int[] compilers() {
-        Set<Integer> present = new HashSet<>();
-        int[] compilers = threads(threadId -> {
-            present.add(threadId);
-            return known.computeIfAbsent(threadId, unknown -> isCompiler(name(unknown)));
-        });
-        if (known.keySet().retainAll(present)) {
-            close(); // some of the open files belong to threads that have exited
+    public int[] supportThreads() {
+        Map<Integer, Boolean> current = new HashMap<>();
+        for (int threadId : all()) {
+            Boolean support = known.get(threadId);
+            current.put(threadId, support == null ? SUPPORT_THREADS.contains(name(threadId)) : support);
         }
-        return compilers;
-    }
-
-    private static boolean isCompiler(String name) {
-        return name.startsWith("C1 Compiler") || name.startsWith("C2 Compiler");
+        known = current;
+        return current.keySet().stream()
+                .filter(threadId -> current.getOrDefault(threadId, false))
+                .mapToInt(Integer::intValue)
+                .toArray();
     }
 
     @Override
@@ -92,49 +103,24 @@ final class ProcessThreads implements CompilerBooster.Threads, AutoCloseable {
     }
 
     @Override
-    public long runNanos(int threadId) {
-        String schedstat = read(threadId + "/schedstat");
-        int end = schedstat.indexOf(' ');
-        return end < 0 ? Long.MAX_VALUE : Long.parseLong(schedstat.substring(0, end));
+    public long cpuNanos(int threadId) {
+        return clockNanos((~threadId << 3) | THREAD_CLOCK_BITS);
     }
 
-    private String read(String name) {
-        RandomAccessFile file = null;
-        try {
-            file = files.get(name);
-            if (file == null) {
-                file = new RandomAccessFile(TASKS.resolve(name).toFile(), "r");
-                files.put(name, file);
-            }
-            file.seek(0);
-            int length = file.read(bytes);
-            return new String(bytes, 0, Math.max(0, length), StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
-            files.remove(name);
-            close(file);
-            return "";
-        }
+    @Override
+    public long processCpuNanos() {
+        return clockNanos(CLOCK_PROCESS_CPUTIME_ID);
     }
 
-    private static void close(@Nullable RandomAccessFile file) {
-        try {
-            if (file != null) {
-                file.close();
-            }
-        } catch (IOException e) {
-            throw new AssertionError("Cannot close a read-only file in /proc.", e);
-        }
+    private long clockNanos(int clockId) {
+        return LibC.clock_gettime(clockId, timespec) == 0 ? TimeUnit.SECONDS.toNanos(timespec[0]) + timespec[1] : 0;
     }
 
     @Override
     public void setRealTime(int threadId, boolean realTime) {
-        scheduler.setRealTime(threadId, realTime);
-    }
-
-    /** Closes all files. They are reopened when needed. */
-    @Override
-    public void close() {
-        files.values().forEach(ProcessThreads::close);
-        files.clear();
+        // The name is checked again because Linux may have reused the id since the thread was first seen.
+        if (SUPPORT_THREADS.contains(name(threadId))) {
+            scheduler.setRealTime(threadId, realTime);
+        }
     }
 }

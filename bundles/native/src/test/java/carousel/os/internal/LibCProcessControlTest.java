@@ -45,12 +45,14 @@ class LibCProcessControlTest {
                         System.out.println("priority " + control.scheduleInRealTime() + " self "
                                 + statField(Path.of("/proc/thread-self"), POLICY)
                                 + " vm " + ofThread("VM Thread", POLICY)
-                                + " compiler " + ofThread("C1 CompilerThre", POLICY)
-                                + " watch at " + priorityOfWatch());
+                                + " compiler at " + priorityOfCompiler()
+                                + " finalizer " + ofThread("Finalizer", POLICY));
                         Thread child = new Thread(
                                 () -> System.out.println("child " + statField(Path.of("/proc/thread-self"), POLICY)));
                         child.start();
                         child.join();
+                        control.close();
+                        System.out.println("closed, compiler " + ofThread("C1 CompilerThre", POLICY));
                     }
                     case "nice" -> {
                         control.setNice(Integer.parseInt(arguments[1]));
@@ -63,12 +65,12 @@ class LibCProcessControlTest {
             }
         }
 
-        /** The booster thread sets its own scheduling shortly after it starts. */
-        private static String priorityOfWatch() throws Exception {
-            String priority = "";
-            for (int i = 0; i < 500 && !priority.equals("98"); i++) {
+        /** Another thread sets the compiler's scheduling, shortly after the call. */
+        private static String priorityOfCompiler() throws Exception {
+            String priority = "0";
+            for (int i = 0; i < 3000 && priority.equals("0"); i++) {
                 Thread.sleep(10);
-                priority = ofThread("carousel-compil", REAL_TIME_PRIORITY);
+                priority = ofThread("C1 CompilerThre", REAL_TIME_PRIORITY);
             }
             return priority;
         }
@@ -171,16 +173,16 @@ class LibCProcessControlTest {
     }
 
     @Test
-    void schedulesOnlyLoopAndCollectorInRealTime() throws Exception {
+    void schedulesOnlyLoopAndJvmThreadsInRealTime() throws Exception {
         List<String> reported = run(List.of(), "realtime");
         if (reported.get(0).startsWith("SchedulingRefusedException")) {
             abort("real-time scheduling is refused to this user: " + reported);
         }
         assertEquals(
                 List.of(
-                        "priority 99 self " + ROUND_ROBIN + " vm " + ROUND_ROBIN + " compiler " + NORMAL
-                                + " watch at 98",
-                        "child " + NORMAL),
+                        "priority 99 self " + ROUND_ROBIN + " vm " + ROUND_ROBIN + " compiler at 1 finalizer " + NORMAL,
+                        "child " + NORMAL,
+                        "closed, compiler " + NORMAL),
                 reported);
     }
 

@@ -6,18 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
 class ProcessThreadsTest {
-    private static final int NO_THREAD = Integer.MAX_VALUE;
+    private static final int NO_THREAD = 1 << 23; // Linux uses ids up to 2^22.
 
     private final ProcessThreads threads = new ProcessThreads((threadId, realTime) -> {
-        throw new AssertionError("nobody is scheduled");
+        throw new AssertionError("the scheduler must not be called");
     });
+
+    @BeforeAll
+    static void loadLibC() {
+        LibC.load();
+    }
 
     private static int ownThread() throws Exception {
         return Integer.parseInt(
@@ -25,32 +32,35 @@ class ProcessThreadsTest {
     }
 
     @Test
-    void findsCompilerThreads() {
-        int[] compilers = threads.compilers();
-        assertTrue(compilers.length >= 1, compilers.length + " compilers");
+    void findsSupportThreads() throws Exception {
+        List<Integer> support = IntStream.of(threads.supportThreads()).boxed().toList();
+        assertTrue(IntStream.of(ProcessThreads.named("C1 Compiler")).anyMatch(support::contains), support::toString);
+        assertFalse(support.contains(ownThread()));
         assertEquals(1, ProcessThreads.named("VM Thread").length);
-        threads.close();
+    }
+
+    @Test
+    void neverSchedulesOtherThreads() throws Exception {
+        threads.setRealTime(ownThread(), true);
     }
 
     @Test
     void cpuTimeGrowsWhileThreadRuns() throws Exception {
         int own = ownThread();
         assertTrue(threads.isRunnable(own));
-        long before = threads.runNanos(own);
+        long before = threads.cpuNanos(own);
         long sum = 0;
-        for (long round = 0; threads.runNanos(own) == before && round < 1_000_000; round++) {
+        for (long round = 0; threads.cpuNanos(own) == before && round < 1_000_000; round++) {
             sum += IntStream.range(0, 10_000).sum();
         }
-        assertTrue(threads.runNanos(own) > before, sum + " was added up");
-        threads.close();
-        assertTrue(threads.isRunnable(own), "files are opened again");
-        threads.close();
+        assertTrue(threads.cpuNanos(own) > before, sum + " was added up");
+        assertTrue(threads.cpuNanos(own) < threads.processCpuNanos());
     }
 
     @Test
     void exitedThreadIsNotRunnable() {
         assertFalse(Files.exists(Path.of("/proc/self/task/" + NO_THREAD)));
         assertFalse(threads.isRunnable(NO_THREAD));
-        assertEquals(Long.MAX_VALUE, threads.runNanos(NO_THREAD));
+        assertEquals(0, threads.cpuNanos(NO_THREAD));
     }
 }
