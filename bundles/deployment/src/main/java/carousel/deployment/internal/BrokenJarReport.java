@@ -2,11 +2,13 @@ package carousel.deployment.internal;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.util.function.UnaryOperator;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
-import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.apache.felix.fileinstall.ArtifactListener;
+import org.apache.felix.fileinstall.ArtifactUrlTransformer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -20,14 +22,16 @@ import org.slf4j.LoggerFactory;
  * Claims the jars that cannot be deployed and logs the reason. These are jars that fail the signature check, and jars
  * that are not bundles, which FileInstall would skip silently. FileInstall checks a file again only when it changes, so
  * each problem is logged once. A file that has been fixed is deployed as usual.
+ *
+ * <p>This is not an {@code ArtifactInstaller}, because FileInstall would then take the fixed file for a removed one.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ArtifactInstaller.class, ArtifactListener.class},
+        service = {ArtifactUrlTransformer.class, ArtifactListener.class},
         // Ranked above FileInstall's own handlers, which accept every bundle.
         property = "service.ranking:Integer=1000",
         immediate = true)
-public final class BrokenJarReport implements ArtifactInstaller {
+public final class BrokenJarReport implements ArtifactUrlTransformer {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
     /** The launcher's signature check. It maps a jar's path to the reason for rejecting it, or to an empty string. */
@@ -45,19 +49,16 @@ public final class BrokenJarReport implements ArtifactInstaller {
         return file.getName().endsWith(".jar") && file.isFile() && rejectionReason(file) != null;
     }
 
+    /** Logs why the file is rejected, and returns null, so that FileInstall neither installs nor remembers it. */
     @Override
-    public void install(File file) {
-        LOGGER.error("{} is not deployed: {}", file, rejectionReason(file));
-    }
-
-    @Override
-    public void update(File file) {
-        install(file);
-    }
-
-    @Override
-    public void uninstall(File file) {
-        // nothing was installed
+    public @Nullable URL transform(URL url) throws URISyntaxException {
+        // The URL of a directory has FileInstall's own protocol, followed by the plain path.
+        File file = url.getProtocol().equals("file") ? new File(url.toURI()) : new File(url.getPath());
+        // A Kubernetes volume keeps its files in directories such as "..data", which FileInstall takes for bundles.
+        if (!file.getName().startsWith("..")) {
+            LOGGER.error("{} is not deployed: {}", file, rejectionReason(file));
+        }
+        return null;
     }
 
     private @Nullable String rejectionReason(File file) {
