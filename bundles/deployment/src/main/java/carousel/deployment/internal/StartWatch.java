@@ -41,7 +41,7 @@ public final class StartWatch implements SynchronousBundleListener {
     private record Start(Bundle bundle, Thread starter, long beginNanos) {}
 
     private final Map<Long, Start> watched = new ConcurrentHashMap<>();
-    /** Checks for timeouts. Created lazily, because most nodes have no deployed bundles. Guarded by this. */
+    /** Checks for timeouts. It exists only while bundles start, so that an idle node does not poll. Guarded by this. */
     private @Nullable ScheduledExecutorService timer;
 
     private final BundleContext context;
@@ -65,9 +65,7 @@ public final class StartWatch implements SynchronousBundleListener {
     @Deactivate
     public synchronized void close() {
         context.removeBundleListener(this);
-        if (timer != null) {
-            timer.shutdownNow();
-        }
+        stopPolling();
     }
 
     @Override
@@ -85,6 +83,7 @@ public final class StartWatch implements SynchronousBundleListener {
     /** Interrupts each thread whose bundle has not started within the timeout. */
     synchronized void interruptTimedOutStarts() {
         if (watched.isEmpty()) {
+            stopPolling();
             return;
         }
         long nowNanos = loadAwareNanos.getAsLong();
@@ -105,6 +104,13 @@ public final class StartWatch implements SynchronousBundleListener {
                 TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS),
                 stack.length == 0 ? "" : ", at " + stack[0]);
         start.starter.interrupt();
+    }
+
+    private synchronized void stopPolling() {
+        if (timer != null) {
+            timer.shutdownNow();
+            timer = null;
+        }
     }
 
     private synchronized void startPolling() {
