@@ -1,0 +1,204 @@
+package carousel.deployment.internal;
+
+import static carousel.deployment.internal.Conditions.await;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.apache.felix.fileinstall.ArtifactInstaller;
+import org.apache.felix.fileinstall.ArtifactUrlTransformer;
+import org.apache.felix.fileinstall.internal.FileInstall;
+import org.apache.felix.framework.FrameworkFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.launch.Framework;
+
+/** Deploys into a real framework with the real FileInstall, which does not poll. */
+@EnabledOnOs(OS.LINUX)
+@Timeout(120)
+class ScanTriggerTest {
+    private static final long INTERVAL_MILLIS = 20;
+
+    private final FileInstall fileInstall = new FileInstall();
+    private Path root;
+    private Path deploy;
+    private Framework framework;
+    private BundleContext context;
+    private ScanTrigger trigger;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        root = directory;
+        deploy = Files.createDirectory(root.resolve("deploy"));
+        framework = new FrameworkFactory()
+                .newFramework(Map.of(
+                        "org.osgi.framework.storage", root.resolve("cache").toString(),
+                        "felix.service.urlhandlers", "false",
+                        "felix.log.level", "0",
+                        "felix.fileinstall.dir", root.resolve("missing") + ", " + deploy,
+                        "felix.fileinstall.poll", "0",
+                        "felix.fileinstall.disableNio2", "true",
+                        "felix.fileinstall.noInitialDelay", "true",
+                        "felix.fileinstall.log.level", "0",
+                        "felix.fileinstall.tmpdir", root.resolve("tmp").toString()));
+        framework.start();
+        context = framework.getBundleContext();
+        fileInstall.start(context);
+        trigger = new ScanTrigger(context, INTERVAL_MILLIS);
+        context.registerService(ArtifactUrlTransformer.class, new BrokenJarReport(null), null);
+        awaitIdle();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        trigger.close();
+        fileInstall.stop(context);
+        framework.stop();
+        framework.waitForStop(0);
+    }
+
+    private static byte[] bundle(String name, String version, String... headers) throws IOException {
+        Manifest manifest = new Manifest();
+        Attributes attributes = manifest.getMainAttributes();
+        attributes.putValue("Manifest-Version", "1.0");
+        attributes.putValue("Bundle-ManifestVersion", "2");
+        attributes.putValue("Bundle-SymbolicName", name);
+        attributes.putValue("Bundle-Version", version);
+        for (int i = 0; i < headers.length; i += 2) {
+            attributes.putValue(headers[i], headers[i + 1]);
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        new JarOutputStream(bytes, manifest).close();
+        return bytes.toByteArray();
+    }
+
+    private void awaitIdle() throws InterruptedException {
+        await("the scans end", trigger::isIdle);
+    }
+
+    private void awaitState(String name, int major, int state) throws InterruptedException {
+        await(
+                name + " " + major + " has the state " + state,
+                () -> Arrays.stream(context.getBundles())
+                        .anyMatch(bundle -> name.equals(bundle.getSymbolicName())
+                                && bundle.getVersion().getMajor() == major
+                                && bundle.getState() == state));
+        awaitIdle();
+    }
+
+    @Test
+    void deploysFilesThatAreWrittenRenamedAndDeleted() throws Exception {
+        Path jar = Files.write(deploy.resolve("a.jar"), bundle("a", "1"));
+        awaitState("a", 1, Bundle.ACTIVE);
+        Files.write(jar, bundle("a", "2"));
+        awaitState("a", 2, Bundle.ACTIVE);
+        Files.move(Files.write(root.resolve("new"), bundle("a", "3")), jar, StandardCopyOption.ATOMIC_MOVE);
+        awaitState("a", 3, Bundle.ACTIVE);
+        Files.delete(jar);
+        await("the bundle is removed", () -> context.getBundles().length == 1);
+    }
+
+    @Test
+    void deploysAFileWhoseWriterPausesForSeveralScans() throws Exception {
+        byte[] bytes = bundle("a", "1");
+        Path jar = Files.write(deploy.resolve("a.jar"), Arrays.copyOf(bytes, 100));
+        // Once this later file is deployed, FileInstall has also handled the incomplete one.
+        Files.write(deploy.resolve("b.jar"), bundle("b", "1"));
+        awaitState("b", 1, Bundle.ACTIVE);
+        Files.write(jar, Arrays.copyOfRange(bytes, 100, bytes.length), StandardOpenOption.APPEND);
+        awaitState("a", 1, Bundle.ACTIVE);
+    }
+
+    @Test
+    void followsTheLinksOfAKubernetesVolume() throws Exception {
+        for (int version = 1; version <= 2; version++) {
+            Path data = Files.createDirectory(deploy.resolve(".." + version));
+            Files.write(data.resolve("a.jar"), bundle("a", Integer.toString(version)));
+            Path link = Files.createSymbolicLink(deploy.resolve("..data_tmp"), data.getFileName());
+            Files.move(link, deploy.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
+            if (version == 1) {
+                Files.createSymbolicLink(deploy.resolve("a.jar"), Path.of("..data/a.jar"));
+            }
+            awaitState("a", version, Bundle.ACTIVE);
+        }
+    }
+
+    @Test
+    void deploysFromDirectoriesThatAreCreatedOrReplaced() throws Exception {
+        Files.write(Files.createDirectory(root.resolve("missing")).resolve("a.jar"), bundle("a", "1"));
+        awaitState("a", 1, Bundle.ACTIVE);
+        Files.write(Files.createDirectory(root.resolve("next")).resolve("b.jar"), bundle("b", "1"));
+        Files.move(root.resolve("next"), deploy, StandardCopyOption.ATOMIC_MOVE);
+        awaitState("b", 1, Bundle.ACTIVE);
+        Files.write(deploy.resolve("c.jar"), bundle("c", "1"));
+        awaitState("c", 1, Bundle.ACTIVE);
+    }
+
+    @Test
+    void startsABundleWhoseDependencyIsInstalledLaterFromElsewhere() throws Exception {
+        Files.write(deploy.resolve("a.jar"), bundle("a", "1", "Import-Package", "b"));
+        awaitState("a", 1, Bundle.INSTALLED);
+        Path jar = Files.write(root.resolve("b.jar"), bundle("b", "1", "Export-Package", "b"));
+        context.installBundle(jar.toUri().toString());
+        awaitState("a", 1, Bundle.ACTIVE);
+    }
+
+    @Test
+    void passesAFileToALateHandlerAndDeploysWhatArrivesWhileItBlocks() throws Exception {
+        Files.writeString(deploy.resolve("a.txt"), "text");
+        Files.write(deploy.resolve("b.jar"), bundle("b", "1"));
+        awaitState("b", 1, Bundle.ACTIVE);
+        CountDownLatch entered = new CountDownLatch(1);
+        Semaphore release = new Semaphore(0);
+        ArtifactInstaller handler = new ArtifactInstaller() {
+            @Override
+            public boolean canHandle(File file) {
+                return file.getName().endsWith(".txt");
+            }
+
+            @Override
+            public void install(File file) throws InterruptedException {
+                entered.countDown();
+                release.acquire();
+            }
+
+            @Override
+            public void update(File file) {}
+
+            @Override
+            public void uninstall(File file) {}
+        };
+        context.registerService(ArtifactInstaller.class, handler, null);
+        try {
+            entered.await();
+            Files.write(deploy.resolve("c.jar"), bundle("c", "1"));
+            // Two deployments from the other directory take more scans than the change above has requested.
+            Path other = Files.createDirectory(root.resolve("missing"));
+            for (int count : new int[] {3, 4}) {
+                Files.write(other.resolve(count + ".jar"), bundle("other" + count, "1"));
+                await("the other directory is scanned", () -> context.getBundles().length == count);
+            }
+        } finally {
+            release.release();
+        }
+        awaitState("c", 1, Bundle.ACTIVE);
+    }
+}
