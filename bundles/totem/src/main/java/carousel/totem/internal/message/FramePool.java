@@ -1,5 +1,6 @@
 package carousel.totem.internal.message;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
@@ -8,6 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recycles frames. The pool grows on demand. To keep an idle node small, {@link #trim} releases the frames that have
  * not been used since its previous call.
+ *
+ * <p>Only a collection of the old generation frees a released frame's direct memory, and a node can run for weeks
+ * without one. The pool therefore reuses released frames until they are collected. Otherwise each burst of messages
+ * would allocate new frames, until the JVM reached its limit on direct memory and forced a full collection.
  */
 public final class FramePool {
     private final Map<FrameSize, FreeList> freeLists = new EnumMap<>(FrameSize.class);
@@ -41,18 +46,22 @@ public final class FramePool {
 
     private static final class FreeList {
         final ArrayDeque<Frame> free = new ArrayDeque<>();
+        private final ArrayDeque<WeakReference<Frame>> trimmed = new ArrayDeque<>();
         private int lowWater;
 
         @Nullable
         Frame take() {
             Frame frame = free.pollLast();
             lowWater = Math.min(lowWater, free.size());
+            while (frame == null && !trimmed.isEmpty()) {
+                frame = trimmed.removeLast().get();
+            }
             return frame;
         }
 
         void trim() {
             for (int i = 0; i < lowWater; i++) {
-                free.pollFirst();
+                trimmed.addLast(new WeakReference<>(free.removeFirst()));
             }
             lowWater = free.size();
         }

@@ -1,5 +1,6 @@
 package carousel.totem.internal.message;
 
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,13 @@ final class ReassemblyBuffer {
     boolean isDiscarding;
 
     private @Nullable ByteBuffer buffer;
+
+    /**
+     * The buffer that {@link #trim} released, until it is collected. Without its reuse, each burst of large messages
+     * would leave a buffer in the old generation, and finally cause a full collection.
+     */
+    private @Nullable WeakReference<ByteBuffer> trimmed;
+
     private int length;
     private boolean wasUsed;
 
@@ -24,6 +32,10 @@ final class ReassemblyBuffer {
     boolean append(ByteBuffer source, int at, int bytes) {
         if (bytes > MAX_BYTES - length) {
             return false;
+        }
+        if (trimmed != null) {
+            buffer = trimmed.get();
+            trimmed = null;
         }
         ByteBuffer target = buffer;
         if (target == null || target.capacity() < length + bytes) {
@@ -62,7 +74,8 @@ final class ReassemblyBuffer {
 
     /** Releases the buffer if it has not been used since the previous call. */
     void trim() {
-        if (length == 0 && !wasUsed) {
+        if (length == 0 && !wasUsed && buffer != null) {
+            trimmed = new WeakReference<>(buffer);
             buffer = null;
         }
         wasUsed = false;

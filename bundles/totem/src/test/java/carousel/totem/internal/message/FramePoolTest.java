@@ -1,6 +1,7 @@
 package carousel.totem.internal.message;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,18 @@ class FramePoolTest {
         pool.release(second);
         pool.trim(); // one was enough
         pool.trim(); // none was
-        Frame fresh = pool.take(FrameSize.LARGE);
-        assertFalse(fresh == first || fresh == second);
+        assertEquals(0, pool.freeBytes());
+    }
+
+    @Test
+    void reusesTrimmedFramesThatHaveNotBeenCollected() {
+        FramePool pool = new FramePool();
+        Frame frame = pool.take(FrameSize.LARGE);
+        pool.release(frame);
+        pool.trim();
+        pool.trim();
+        assertEquals(0, pool.freeBytes());
+        assertSame(frame, pool.take(FrameSize.LARGE));
+        assertNotSame(frame, pool.take(FrameSize.LARGE));
     }
 }
