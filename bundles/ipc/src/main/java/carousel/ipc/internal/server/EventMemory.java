@@ -1,5 +1,6 @@
 package carousel.ipc.internal.server;
 
+import carousel.api.os.RegionPool;
 import carousel.api.os.SharedMemory.Region;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * the first member. Many slow members therefore need no more memory than one. Use it on the event loop only.
  */
 final class EventMemory {
+    /** Covers the usual variation of a slow reader's backlog, so that memory is not mapped and unmapped all the time. */
+    static final int MAX_SPARE_BYTES = 16 << 20;
+
     private static final int INDEX_BITS = 8;
     /** The multiplier for Fibonacci hashing: 2^32 divided by the golden ratio. */
     private static final int SPREAD = 0x9E3779B9;
@@ -21,12 +25,12 @@ final class EventMemory {
         private long copyNumber;
     }
 
-    private final ChunkPool pool;
+    private final RegionPool pool;
     private final RecentCopy[] recentCopies = new RecentCopy[1 << INDEX_BITS];
     private long bytes;
     private long copies;
 
-    EventMemory(ChunkPool pool) {
+    EventMemory(RegionPool pool) {
         this.pool = pool;
         for (int i = 0; i < recentCopies.length; i++) {
             recentCopies[i] = new RecentCopy();

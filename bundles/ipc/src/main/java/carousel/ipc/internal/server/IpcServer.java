@@ -15,6 +15,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.os.LocalSockets;
+import carousel.api.os.RegionPool;
 import carousel.api.os.SharedMemory;
 import carousel.api.os.SystemCallException;
 import carousel.ipc.internal.message.TextBytes;
@@ -76,7 +77,7 @@ public final class IpcServer implements StatisticsSource {
     private final ServiceAddresses addresses;
     private final @Nullable String instance;
     private final BundleContext bundle;
-    private final ChunkPool chunks;
+    private final RegionPool chunks;
     private final Admission admission;
     private final OrphanedBuffers orphanedBuffers;
     private final List<CmapListener> keyListeners = new CopyOnWriteArrayList<>();
@@ -117,7 +118,7 @@ public final class IpcServer implements StatisticsSource {
                 () -> node.configuration().thenApply(ClusterConfiguration::access),
                 loop);
         this.bundle = bundle;
-        chunks = new ChunkPool(memory::allocate, EventQueue.MAX_CHUNK_BYTES);
+        chunks = new RegionPool(memory::allocate, EventMemory.MAX_SPARE_BYTES, loop);
         orphanedBuffers = new OrphanedBuffers(SHARED_MEMORY, loop, Clock.systemUTC());
         instance = bundle.getProperty("carousel.state");
     }

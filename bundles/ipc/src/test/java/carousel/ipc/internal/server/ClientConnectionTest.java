@@ -8,6 +8,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcService;
 import carousel.api.ipc.IpcSession;
+import carousel.api.os.RegionPool;
 import carousel.itest.doubles.ManualLoop;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
@@ -37,7 +38,7 @@ class ClientConnectionTest {
 
     private EventBacklog backlog(long clientBytes, long totalBytes) {
         return new EventBacklog(
-                loop, new BacklogLimits(clientBytes, totalBytes), new EventMemory(new ChunkPool(allocator, 0)));
+                loop, new BacklogLimits(clientBytes, totalBytes), new EventMemory(new RegionPool(allocator, 0, loop)));
     }
 
     /** Connects a client that reads nothing. */

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.os.RegionPool;
 import carousel.api.os.SharedMemory.Region;
+import carousel.itest.doubles.ManualLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -20,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 class EventQueueTest {
     private final FakeAllocator allocator = new FakeAllocator();
-    private final ChunkPool pool = new ChunkPool(allocator, 1 << 20);
+    private final ManualLoop loop = new ManualLoop();
+    private final RegionPool pool = new RegionPool(allocator, 1 << 20, loop);
     private final EventMemory memory = new EventMemory(pool);
     private final EventQueue queue = new EventQueue(memory);
 
@@ -180,6 +183,32 @@ class EventQueueTest {
             queue.add(ByteBuffer.allocate(24), ByteBuffer.allocate(1000));
         }
         assertTrue(memory.bytes() >= 102_400, memory.bytes() + " bytes");
+    }
+
+    @Test
+    void poolUnmapsOnlyTheChunksThatStayUnused() throws IOException {
+        Region idle = pool.take(64 << 10);
+        Region busy = pool.take(16 << 10);
+        pool.release(idle);
+        for (int i = 0; i < 6; i++) {
+            pool.release(busy);
+            loop.advanceMillis(500);
+            assertSame(busy, pool.take(16 << 10));
+        }
+        assertEquals(16 << 10, allocator.mappedBytes);
+        pool.release(busy);
+        loop.advanceMillis(2000);
+        assertEquals(0, allocator.mappedBytes);
+        assertEquals(0, loop.runningTimers());
+    }
+
+    @Test
+    void poolUnmapsAChunkThatIsReleasedAfterItWasClosed() throws IOException {
+        Region late = pool.take(16 << 10);
+        pool.close();
+        assertEquals(16 << 10, allocator.mappedBytes);
+        pool.release(late);
+        assertEquals(0, allocator.mappedBytes);
     }
 
     @Test

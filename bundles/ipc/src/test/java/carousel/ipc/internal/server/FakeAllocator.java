@@ -2,12 +2,13 @@ package carousel.ipc.internal.server;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import carousel.api.os.RegionPool;
 import carousel.api.os.SharedMemory.Region;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Allocates chunks on the heap, counts them, and detects their use after they were closed. */
-final class FakeAllocator implements ChunkPool.Allocator {
+final class FakeAllocator implements RegionPool.Allocator {
     long mappedBytes;
     int allocations;
     boolean exhausted;
