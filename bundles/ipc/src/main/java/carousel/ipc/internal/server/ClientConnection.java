@@ -63,6 +63,9 @@ final class ClientConnection implements IpcClient, Channels.Listener {
      */
     private static final int MAX_SENDER_BACKLOG_BYTES = 256 << 10;
 
+    /** A longer request may leave too little space in its channel for a fragment of a long message. */
+    private static final int MAX_SHORT_REQUEST_BYTES = 4096;
+
     private static final int ID = 0;
     private static final int SIZE = 8;
     private static final int ERROR = 16;
@@ -92,6 +95,14 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     private boolean serving;
 
     private boolean serveScheduled;
+
+    private boolean isServingLongRequest;
+
+    /**
+     * The response to a long request, which is sent after the request has been removed from its channel. The client
+     * sends its next fragment as soon as it has the response, and libcpg sleeps for 10 ms if the channel is full.
+     */
+    private @Nullable ByteBuffer deferredResponse;
 
     ClientConnection(
             IpcService service,
@@ -313,7 +324,9 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         requestState = RequestState.PENDING;
         activity.requestStarted();
         statistics.requests++;
+        isServingLongRequest = length > MAX_SHORT_REQUEST_BYTES;
         Progress progress = current.request(id, request);
+        isServingLongRequest = false;
         if (!isOpen()) {
             return;
         }
@@ -336,6 +349,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     private void done() {
         channels.requestDone();
         flowControl.unblock();
+        writeDeferredResponse();
     }
 
     /** Responds to an unknown or malformed request (ipc-wire 6). */
@@ -356,17 +370,12 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         if (error == CorosyncStatus.INTERRUPT.number()) {
             activity.sendInterrupted();
         }
-        try {
-            channels.respond(response);
-            statistics.responses++;
-            if (channels.supportsPolling()) {
-                polling.responseSent();
-            }
-        } catch (IOException e) {
-            broken(String.valueOf(e.getMessage()));
-            return;
-        } catch (InternalError e) {
-            fail(e);
+        if (isServingLongRequest) {
+            deferredResponse = ByteBuffer.allocate(response.remaining())
+                    .put(response.duplicate())
+                    .flip()
+                    .order(response.order());
+        } else if (!write(response)) {
             return;
         }
         if (!isHeld()) {
@@ -375,6 +384,31 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         if (!serving) {
             serve();
         }
+    }
+
+    private void writeDeferredResponse() {
+        ByteBuffer response = deferredResponse;
+        if (response != null) {
+            deferredResponse = null;
+            write(response);
+        }
+    }
+
+    /** Sends a response. Returns false if that failed, which closes the connection. */
+    private boolean write(ByteBuffer response) {
+        try {
+            channels.respond(response);
+            statistics.responses++;
+            if (channels.supportsPolling()) {
+                polling.responseSent();
+            }
+            return true;
+        } catch (IOException e) {
+            broken(String.valueOf(e.getMessage()));
+        } catch (InternalError e) {
+            fail(e);
+        }
+        return false;
     }
 
     // ---- events
@@ -502,6 +536,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     @Override
     @SuppressWarnings("CatchingUnchecked") // resources must be released whatever the session throws
     public void close() {
+        writeDeferredResponse();
         if (!isOpen()) {
             return;
         }

@@ -151,6 +151,14 @@ class ClientConnectionTest {
     }
 
     @Test
+    void removesLongRequestFromItsChannelBeforeResponding() {
+        channels.requests.add(request(1, 5000));
+        connection.requestsAvailable();
+        assertEquals(List.of("1:1"), channels.responses);
+        assertEquals(0, channels.requestsAtResponse);
+    }
+
+    @Test
     void closesChannelsOnceWhenDisconnectedClientHangsUp() {
         connection.disconnect("it reads nothing");
         connection.hungUp();
@@ -616,6 +624,7 @@ class ClientConnectionTest {
         final List<Integer> flow = new ArrayList<>();
         int eventCapacity = 100;
         int tries;
+        int requestsAtResponse;
         boolean eventsRead;
         boolean broken;
         boolean closed;
@@ -640,6 +649,7 @@ class ClientConnectionTest {
 
         @Override
         public void respond(ByteBuffer response) {
+            requestsAtResponse = requests.size();
             responses.add(response.getInt(0) + ":" + response.getInt(16));
         }
 
