@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A membership in one process group. All methods except {@link #offer} are thread-safe. No method blocks, and all may
- * be called from the session's listener.
+ * A membership in one process group. All methods except {@link #offer}, {@link #multicastFragment} and {@link
+ * #cancelFragments} are thread-safe. No method blocks, and all may be called from the session's listener.
  *
  * <p>A session survives a restart of the node within the same JVM, and rejoins its group automatically. Futures are
  * completed on a thread of the JVM's common pool, in no particular order.
@@ -67,6 +67,32 @@ public interface CpgSession extends AutoCloseable {
      * @throws IllegalStateException if called on another thread
      */
     boolean offer(ByteBuffer message);
+
+    /**
+     * Sends one fragment of a message, so that the caller never has to hold the whole message. Call this method only on
+     * the node's event loop. A session sends one fragmented message at a time: a first fragment cancels an incomplete
+     * message, and so does a long message passed to {@link #multicast}. Wait for the result before sending the next
+     * fragment, because the node keeps a copy of each fragment that the ring cannot accept yet.
+     *
+     * @param messageBytes the length of the whole message, at least 1 and the same for all its fragments
+     * @param fragment the payload between position and limit, at most {@link Cpg#MAX_ATOMIC_MESSAGE_BYTES}. The buffer
+     *     is copied and not modified
+     * @return a future that completes when the ring has accepted the fragment, which may be before this method returns.
+     *     It fails as that of {@link #multicast} does. It also fails with TOO_BIG if the fragment is too long, with
+     *     INVALID_PARAM if the fragments do not add up to {@code messageBytes}, and with INTERRUPT if the message was
+     *     cancelled
+     * @throws IllegalStateException if called on another thread
+     */
+    default CompletableFuture<Void> multicastFragment(FragmentType type, int messageBytes, ByteBuffer fragment) {
+        return CompletableFuture.failedFuture(
+                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This session cannot send single fragments."));
+    }
+
+    /**
+     * Cancels the message that {@link #multicastFragment} has begun, so that the other members release its fragments.
+     * Does nothing if there is no such message. Call this method only on the node's event loop.
+     */
+    default void cancelFragments() {}
 
     /** The maximum number of messages that one session can queue for the ring. */
     int MAX_PENDING_MESSAGES = 1024;

@@ -10,6 +10,7 @@ import carousel.api.cpg.GroupRelay;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
 import carousel.api.loop.EventLoop;
+import carousel.api.os.SharedMemory;
 import carousel.api.service.ClusterService;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -54,6 +56,9 @@ public final class CpgComponent implements Cpg {
 
     /** The sessions of listeners registered as OSGi services, by OSGi service id. Guarded by itself. */
     private final Map<Object, Session> whiteboard = new HashMap<>();
+
+    /** The source of off-heap memory, or null in a node without it. Guarded by this. */
+    private @Nullable SharedMemory memory;
 
     @Activate
     public CpgComponent(BundleContext bundle) {
@@ -119,6 +124,19 @@ public final class CpgComponent implements Cpg {
     @Override
     public CompletableFuture<List<GroupMember>> members(GroupName group) {
         return service.members(group);
+    }
+
+    @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.OPTIONAL)
+    synchronized void bindMemory(SharedMemory added) {
+        memory = added;
+        service.memory().setAllocator(added::allocate);
+    }
+
+    synchronized void unbindMemory(SharedMemory removed) {
+        if (removed.equals(memory)) { // a replacement is bound before its predecessor is unbound
+            memory = null;
+            service.memory().setAllocator(null);
+        }
     }
 
     @Reference(

@@ -42,6 +42,7 @@ final class CpgService implements ClusterService {
 
     private final Executor results;
     private final Backlog backlog;
+    private final MessageMemory memory = new MessageMemory();
     private final GroupTable groups = new GroupTable();
     private final Sender sender = new Sender(this);
     private final LingerPolicy lingerPolicy = new LingerPolicy();
@@ -87,7 +88,7 @@ final class CpgService implements ClusterService {
     CpgService(Executor results, Backlog backlog) {
         this.results = results;
         this.backlog = backlog;
-        delivery = new Delivery(groups, backlog, sessions, this::atEndOfTurn);
+        delivery = new Delivery(groups, backlog, memory, sessions, this::atEndOfTurn);
     }
 
     // ---- from any thread
@@ -211,6 +212,10 @@ final class CpgService implements ClusterService {
         return backlog;
     }
 
+    MessageMemory memory() {
+        return memory;
+    }
+
     /** Returns the size of all incomplete fragmented messages. Call only on the event loop. */
     long assembledBytes() {
         return groups.assembledBytes();
@@ -319,6 +324,7 @@ final class CpgService implements ClusterService {
     public void attach(ServiceContext newContext) {
         nodeId = newContext.nodeId();
         sync.reset();
+        memory.attach(newContext.loop());
         pumpScheduled.set(false); // the restarted node may have a different event loop
         context = newContext;
     }
@@ -337,7 +343,9 @@ final class CpgService implements ClusterService {
             lingerTimer = null;
         }
         context = null;
+        memory.detach();
         for (Group group : groups.removeAll()) {
+            group.assemblies().dropAll();
             List<Changed> left = changes(group.members().list(), Reason.NODEDOWN);
             group.members().clear();
             group.announce(left, List.of());
@@ -435,9 +443,17 @@ final class CpgService implements ClusterService {
         if (attached == null) {
             return Session.BlockReason.RING;
         }
+        Session.BlockReason reason = blockReason(attached, session);
+        return reason != Session.BlockReason.NONE || sender.offer(attached, session, message)
+                ? reason
+                : Session.BlockReason.RING;
+    }
+
+    /** Returns why a session must not pass a message to the ring now, or NONE if it may try. */
+    Session.BlockReason blockReason(ServiceContext attached, Session session) {
         if (!attached.loop().inEventLoop()) {
             throw new IllegalStateException(
-                    "offer() must be called on the node's event loop. Use multicast() on other threads.");
+                    "This method must be called on the node's event loop. Use multicast() on other threads.");
         }
         if (session.state != Session.State.JOINED) {
             return Session.BlockReason.JOINING;
@@ -448,9 +464,12 @@ final class CpgService implements ClusterService {
         if (isPaused(session)) {
             return Session.BlockReason.BACKLOG;
         }
-        return attached.isSynchronised() && sender.offer(attached, session, message)
-                ? Session.BlockReason.NONE
-                : Session.BlockReason.RING;
+        return attached.isSynchronised() ? Session.BlockReason.NONE : Session.BlockReason.RING;
+    }
+
+    /** Returns whether queued messages are waiting for capacity in the ring's send queue. */
+    boolean isRingContended() {
+        return sender.isWaitingForRing();
     }
 
     /** Removes a session that has left its group. */

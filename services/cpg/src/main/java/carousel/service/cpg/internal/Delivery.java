@@ -1,24 +1,28 @@
 package carousel.service.cpg.internal;
 
+import carousel.api.cpg.FragmentListener;
+import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.GroupMember;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers messages to the local sessions of their groups, and reassembles fragmented ones. Use it on the event loop
- * only.
+ * Delivers messages to the local sessions of their groups. Fragments are passed on as they arrive to the listeners that
+ * accept them, and reassembled for the others. Use it on the event loop only.
  */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
     private final GroupTable groups;
     private final Backlog backlog;
+    private final MessageMemory memory;
     private final List<Session> sessions;
     private final Executor endOfTurn;
     private final Runnable endTurn = this::endTurn;
@@ -34,7 +38,8 @@ final class Delivery {
      * @param sessions a live view of the sessions that have not ended
      * @param endOfTurn runs a task on the event loop after the currently available input has been processed
      */
-    Delivery(GroupTable groups, Backlog backlog, List<Session> sessions, Executor endOfTurn) {
+    Delivery(GroupTable groups, Backlog backlog, MessageMemory memory, List<Session> sessions, Executor endOfTurn) {
+        this.memory = memory;
         this.endOfTurn = endOfTurn;
         this.groups = groups;
         this.backlog = backlog;
@@ -63,7 +68,7 @@ final class Delivery {
         int length = message.limit() - at;
         if (group.isInternal()) {
             flush(); // internal groups filter messages per session, so they cannot use batches
-            deliver(group, from, copy(message, at, length), Long.MAX_VALUE);
+            deliverCopy(group, from, message.slice(at, length), session -> group.reaches(from, session));
             return;
         }
         boolean needsCopy = false;
@@ -72,12 +77,15 @@ final class Delivery {
             if (!session.isInline()) {
                 needsCopy = true;
             } else if (session.mailbox.enter()) {
-                deliverInline(session, from, message.slice(at, length));
+                callInline(session, () -> session.listener.delivered(from, message.slice(at, length)));
             } else {
                 post(session, MessageBatch.of(from, copy(message, at, length)));
             }
         }
-        if (needsCopy) {
+        if (needsCopy && memory.isPooled(length)) {
+            flush();
+            deliverCopy(group, from, message.slice(at, length), session -> !session.isInline());
+        } else if (needsCopy) {
             addToBatch(group, from, copy(message, at, length));
         }
     }
@@ -136,46 +144,91 @@ final class Delivery {
         if (group == null || !group.members().contains(from) || group.sessions().isEmpty()) {
             return; // only group members may send fragmented messages (services reference 2.2)
         }
-        if (group.isInternal() && group.sessions().stream().noneMatch(session -> group.reaches(from, session))) {
-            group.dropAssembly(from);
-            return;
+        FragmentType type = FragmentType.of(CpgMessages.fragmentType(message));
+        if (type == FragmentType.FIRST) {
+            startAssembly(group, from, CpgMessages.totalLength(message), now);
         }
-        int type = CpgMessages.fragmentType(message);
-        Group.Assembly assembly = type == CpgMessages.FIRST
-                ? group.startAssembly(from, CpgMessages.totalLength(message), now)
-                : group.assembly(from);
+        Assembly assembly = group.assemblies().of(from);
         if (assembly == null) {
-            return; // this node joined after the first fragment, or the sender aborted the message
+            return; // this node joined after the first fragment, or the sender cancelled the message
         }
         ByteBuffer fragment = message.slice(
                 message.position() + CpgMessages.PARTIAL_HEADER, message.remaining() - CpgMessages.PARTIAL_HEADER);
-        if (!assembly.add(fragment)) {
+        if (!assembly.add(fragment, type == FragmentType.LAST)) {
             LOG.warn(
-                    "Dropped a message from {} to group {}: its fragments exceed the announced length",
+                    "Dropped a message from {} to group {}: its fragments do not add up to the announced length",
                     from,
                     group.name());
-            group.dropAssembly(from);
-        } else if (type == CpgMessages.LAST) {
-            group.dropAssembly(from);
-            byte[] whole = assembly.whole();
-            if (whole != null) {
-                deliver(group, from, whole, assembly.startedAt());
-            }
-        } else {
+            cancelAssembly(group, from);
+            return;
+        }
+        forward(group, from, assembly.startedAt(), type, assembly.totalBytes(), fragment);
+        if (type != FragmentType.LAST) {
             limitAssemblies();
+            return;
+        }
+        StoredMessage whole = assembly.content();
+        if (whole != null) {
+            deliver(
+                    group,
+                    from,
+                    whole,
+                    session -> needsWhole(group, from, session) && session.joinedAt < assembly.startedAt());
+        }
+        group.assemblies().drop(from);
+    }
+
+    /** Begins a sender's next message. A length of 0 only cancels its previous one. */
+    private void startAssembly(Group group, GroupMember from, int totalBytes, long now) {
+        if (totalBytes == 0) {
+            cancelAssembly(group, from);
+            return;
+        }
+        boolean isStored = group.sessions().stream().anyMatch(session -> needsWhole(group, from, session));
+        StoredMessage content = isStored ? new StoredMessage(memory, totalBytes) : null;
+        group.assemblies().put(from, new Assembly(totalBytes, now, content));
+    }
+
+    private void cancelAssembly(Group group, GroupMember from) {
+        Assembly assembly = group.assemblies().of(from);
+        if (assembly != null) {
+            group.assemblies().drop(from);
+            forward(group, from, assembly.startedAt(), FragmentType.FIRST, 0, ByteBuffer.allocate(0));
+        }
+    }
+
+    private static boolean needsWhole(Group group, GroupMember from, Session session) {
+        return !(session.listener instanceof FragmentListener) && group.reaches(from, session);
+    }
+
+    /** Passes a fragment to the listeners that accept fragments and that joined before its message began. */
+    private void forward(
+            Group group, GroupMember from, long startedAt, FragmentType type, int totalBytes, ByteBuffer fragment) {
+        for (Session session : group.sessions()) {
+            if (session.listener instanceof FragmentListener listener
+                    && session.joinedAt < startedAt
+                    && group.reaches(from, session)) {
+                if (session.isInline() && session.mailbox.enter()) {
+                    callInline(session, () -> listener.fragmentDelivered(from, type, totalBytes, fragment.slice()));
+                } else {
+                    StoredMessage copy = StoredMessage.copyOf(memory, fragment);
+                    post(session, copy, () -> listener.fragmentDelivered(from, type, totalBytes, copy.toHeap()));
+                    copy.release();
+                }
+            }
         }
     }
 
     /**
-     * Limits the memory of partly reassembled messages. While they exceed the limit, ends the local sessions of the
-     * group whose partial messages are largest.
+     * Limits the memory of partly reassembled messages. While they exceed the limit, ends the local sessions that
+     * need them in the group whose partial messages are largest.
      */
     private void limitAssemblies() {
         while (groups.assembledBytes() > backlog.limitBytes()) {
             Group group = groups.withLargestReassembly();
-            GroupMember from = group.largestAssemblySender();
+            GroupMember from = group.assemblies().largestSender();
             for (Session session : group.sessions()) {
-                if (group.reaches(from, session)) {
+                if (needsWhole(group, from, session)) {
                     evict(
                             session,
                             "The session of group " + group.name()
@@ -184,19 +237,26 @@ final class Delivery {
                                     + " MiB (3/8 of the Java heap). Send smaller messages or increase the heap.");
                 }
             }
-            group.dropAssemblies(from);
+            group.releaseAssembledContent(from);
         }
     }
 
-    private void deliver(Group group, GroupMember from, byte[] whole, long startedAt) {
+    private void deliverCopy(Group group, GroupMember from, ByteBuffer content, Predicate<Session> receivers) {
+        StoredMessage copy = StoredMessage.copyOf(memory, content);
+        deliver(group, from, copy, receivers);
+        copy.release();
+    }
+
+    private void deliver(Group group, GroupMember from, StoredMessage message, Predicate<Session> receivers) {
         for (Session session : group.sessions()) {
-            if (session.joinedAt >= startedAt || !group.reaches(from, session)) {
+            if (!receivers.test(session)) {
                 continue;
             }
+            Runnable call = () -> session.listener.delivered(from, message.toHeap());
             if (session.isInline() && session.mailbox.enter()) {
-                deliverInline(session, from, ByteBuffer.wrap(whole).asReadOnlyBuffer());
+                callInline(session, call);
             } else {
-                post(session, MessageBatch.of(from, whole));
+                post(session, message, call);
             }
         }
     }
@@ -208,9 +268,9 @@ final class Delivery {
     }
 
     @SuppressWarnings("CatchingUnchecked") // a listener that throws still gets the next calls
-    private static void deliverInline(Session session, GroupMember from, ByteBuffer bytes) {
+    private static void callInline(Session session, Runnable call) {
         try {
-            session.listener.delivered(from, bytes);
+            call.run();
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             LOG.error("A group listener failed", e);
         } finally {
@@ -219,7 +279,18 @@ final class Delivery {
     }
 
     private void post(Session session, MessageBatch messages) {
-        if (messages.postTo(session) > backlog.sessionLimitBytes()) {
+        limitBacklogs(session, messages.postTo(session));
+    }
+
+    /** Queues a call that reads a message. The session's mailbox holds a reference to the message meanwhile. */
+    private void post(Session session, StoredMessage message, Runnable call) {
+        message.retain();
+        limitBacklogs(session, session.mailbox.post(message.storedBytes(), call, message::release));
+    }
+
+    /** @param earlierBytes the session's backlog without the entry that was just posted */
+    private void limitBacklogs(Session session, long earlierBytes) {
+        if (earlierBytes > backlog.sessionLimitBytes()) {
             evict(session, backlogMessage(session, backlog.sessionLimitBytes(), "which is 1/4 of the Java heap."));
         }
         if (backlog.isOverLimit()) {

@@ -7,14 +7,9 @@ import carousel.api.cpg.GroupName;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupChange;
 import carousel.api.cpg.InternalGroupListener;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One group: its members on all nodes, and its local sessions. Use it on the event loop only. */
@@ -23,7 +18,7 @@ final class Group {
     private final String text;
     private final Members members = new Members();
     private final List<Session> sessions = new ArrayList<>();
-    private final Map<GroupMember, Assembly> assemblies = new HashMap<>();
+    private final Assemblies assemblies = new Assemblies();
     private long changes;
     private List<Integer> satellites = List.of();
     private long satellitesVersion = -1;
@@ -115,7 +110,7 @@ final class Group {
     void announce(List<Changed> left, List<Changed> joined) {
         changes++;
         for (Changed changed : left) {
-            assemblies.remove(changed.member());
+            assemblies.drop(changed.member());
         }
         GroupChange change = new GroupChange(text, members.list(), left, joined);
         InternalGroupChange internal = view == null ? null : view.apply(change);
@@ -148,99 +143,24 @@ final class Group {
     void removeSession(Session session) {
         sessions.remove(session);
         if (sessions.isEmpty()) {
-            assemblies.clear();
+            assemblies.dropAll();
         }
     }
 
-    @Nullable
-    Assembly assembly(GroupMember sender) {
-        return assemblies.get(sender);
+    Assemblies assemblies() {
+        return assemblies;
     }
 
     /**
-     * Starts reassembling a fragmented message, and drops any incomplete message of the same sender. A total length of
-     * 0 means that the sender has aborted its message; the result is then null.
+     * Releases the content of all partly reassembled messages. In a group that the nodes' own services use, this affects
+     * only the messages of services if {@code cause} is a service, and otherwise only those of clients.
      */
-    @Nullable
-    Assembly startAssembly(GroupMember sender, int totalLength, long startedAt) {
-        if (totalLength == 0) {
-            assemblies.remove(sender);
-            return null;
-        }
-        Assembly assembly = new Assembly(totalLength, startedAt);
-        assemblies.put(sender, assembly);
-        return assembly;
-    }
-
-    void dropAssembly(GroupMember sender) {
-        assemblies.remove(sender);
-    }
-
-    /**
-     * Drops all partly reassembled messages. In a group that the nodes' own services use, drops only the messages of
-     * services if {@code cause} is a service, and otherwise only those of clients.
-     */
-    void dropAssemblies(GroupMember cause) {
+    void releaseAssembledContent(GroupMember cause) {
         ParticipantView internal = view;
-        assemblies
-                .keySet()
-                .removeIf(sender -> internal == null || internal.includes(cause) == internal.includes(sender));
-    }
-
-    /** Returns the sender of the largest unfinished message. There must be one. */
-    GroupMember largestAssemblySender() {
-        return Collections.max(assemblies.entrySet(), Comparator.comparingInt(entry -> entry.getValue().length))
-                .getKey();
+        assemblies.releaseContent(sender -> internal == null || internal.includes(cause) == internal.includes(sender));
     }
 
     long assembledBytes() {
-        long sum = 0;
-        for (Assembly assembly : assemblies.values()) {
-            sum += assembly.length;
-        }
-        return sum;
-    }
-
-    /** A message being reassembled. Memory grows with the received fragments, not with the announced length. */
-    static final class Assembly {
-        private final int totalLength;
-        private final long startedAt;
-        private final List<byte[]> fragments = new ArrayList<>();
-        private int length;
-
-        private Assembly(int totalLength, long startedAt) {
-            this.totalLength = totalLength;
-            this.startedAt = startedAt;
-        }
-
-        long startedAt() {
-            return startedAt;
-        }
-
-        /** Adds a fragment. Returns false if the message would exceed its announced length. */
-        boolean add(ByteBuffer fragment) {
-            if (fragment.remaining() > totalLength - length) {
-                return false;
-            }
-            byte[] bytes = new byte[fragment.remaining()];
-            fragment.get(fragment.position(), bytes);
-            fragments.add(bytes);
-            length += bytes.length;
-            return true;
-        }
-
-        /** Returns the complete message, or null if data is missing. */
-        byte @Nullable [] whole() {
-            if (length != totalLength) {
-                return null;
-            }
-            byte[] whole = new byte[totalLength];
-            int at = 0;
-            for (byte[] fragment : fragments) {
-                System.arraycopy(fragment, 0, whole, at, fragment.length);
-                at += fragment.length;
-            }
-            return whole;
-        }
+        return assemblies.storedBytes();
     }
 }

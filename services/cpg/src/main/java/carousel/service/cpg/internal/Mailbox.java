@@ -21,8 +21,11 @@ final class Mailbox {
      */
     static final int ENTRY_OVERHEAD_BYTES = 256;
 
-    /** A batch of listener calls. {@code call} is invoked with each index from 0 to {@code calls - 1}. */
-    private record Batch(long sizeBytes, int calls, IntConsumer call) {}
+    /**
+     * A batch of listener calls. {@code call} is invoked with each index from 0 to {@code calls - 1}. {@code release}
+     * runs exactly once, when the batch has been delivered or discarded.
+     */
+    private record Batch(long sizeBytes, int calls, IntConsumer call, Runnable release) {}
 
     private final Executor executor;
     private final Backlog backlog;
@@ -69,12 +72,21 @@ final class Mailbox {
      * that were already queued.
      */
     long post(long sizeBytes, int calls, IntConsumer call) {
-        return post(new Batch(sizeBytes + ENTRY_OVERHEAD_BYTES, calls, call), false);
+        return post(new Batch(sizeBytes + ENTRY_OVERHEAD_BYTES, calls, call, () -> {}), false);
+    }
+
+    /**
+     * Queues a call that needs pooled memory. Returns the number of bytes that were already queued.
+     *
+     * @param release runs exactly once, on any thread, after the call has been made or discarded
+     */
+    long post(int sizeBytes, Runnable call, Runnable release) {
+        return post(new Batch((long) sizeBytes + ENTRY_OVERHEAD_BYTES, 1, unused -> call.run(), release), false);
     }
 
     /** Queues a final call and closes the mailbox. */
     void postLast(Runnable call) {
-        post(new Batch(ENTRY_OVERHEAD_BYTES, 1, unused -> call.run()), true);
+        post(new Batch(ENTRY_OVERHEAD_BYTES, 1, unused -> call.run(), () -> {}), true);
     }
 
     private long post(Batch batch, boolean last) {
@@ -82,6 +94,7 @@ final class Mailbox {
         synchronized (this) {
             before = queuedBytes;
             if (closed) {
+                batch.release().run();
                 return before;
             }
             closed = last;
@@ -155,7 +168,10 @@ final class Mailbox {
     }
 
     private void discardQueued() {
-        batches.forEach(batch -> count(-batch.sizeBytes()));
+        for (Batch batch : batches) {
+            count(-batch.sizeBytes());
+            batch.release().run();
+        }
         batches.clear();
         current = null;
     }
@@ -167,8 +183,12 @@ final class Mailbox {
     private void run() {
         long doneBytes = 0;
         for (Batch batch = next(doneBytes); batch != null; batch = next(doneBytes)) {
-            for (int i = 0; i < batch.calls() && current != null; i++) {
-                call(batch, i);
+            try {
+                for (int i = 0; i < batch.calls() && current != null; i++) {
+                    call(batch, i);
+                }
+            } finally {
+                batch.release().run();
             }
             doneBytes = batch.sizeBytes();
         }

@@ -1,8 +1,8 @@
 package carousel.service.cpg.internal;
 
 import carousel.api.CorosyncException;
-import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
+import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
@@ -22,10 +22,12 @@ final class Sender {
 
     private final CpgService service;
 
-    private final ByteBuffer partialHeader = CpgMessages.newPartialHeader();
     private final Queue<PriorityMessage> priorityQueue = new ArrayDeque<>();
     /** Index of the session whose turn it is. */
     private int turn;
+
+    /** Whether the latest pump left a queued message that the ring had no capacity for. */
+    private boolean isWaitingForRing;
 
     /** The messages that the ring has accepted, but whose futures have not been completed yet. */
     private List<Session.Pending> accepted = new ArrayList<>();
@@ -53,7 +55,7 @@ final class Sender {
      * messages sent.
      */
     int pump(ServiceContext ring, List<Session> sessions) {
-        sendAll(ring, sessions);
+        isWaitingForRing = !sendAll(ring, sessions);
         List<Session.Pending> done = accepted;
         if (!done.isEmpty()) {
             accepted = new ArrayList<>();
@@ -62,9 +64,14 @@ final class Sender {
         return done.size();
     }
 
-    private void sendAll(ServiceContext ring, List<Session> sessions) {
+    boolean isWaitingForRing() {
+        return isWaitingForRing;
+    }
+
+    /** Returns false if the ring's send queue is full. */
+    private boolean sendAll(ServiceContext ring, List<Session> sessions) {
         if (!sendPriorityMessages(ring) || !sendJoinsAndLeaves(ring, sessions)) {
-            return;
+            return false;
         }
         // Serve the sessions round robin, so that none starves the others. Resume with the session whose turn it was
         // when the ring's send queue became full.
@@ -80,10 +87,11 @@ final class Sender {
             } else if (send(ring, session, first)) {
                 idle = 0;
             } else {
-                return;
+                return false;
             }
             turn++;
         }
+        return true;
     }
 
     private boolean sendPriorityMessages(ServiceContext ring) {
@@ -137,7 +145,7 @@ final class Sender {
 
     /** Sends a message, or as many fragments of a long one as fit. Returns false if the ring's send queue is full. */
     private boolean send(ServiceContext ring, Session session, Session.Pending request) {
-        if (request.sizeBytes() > Cpg.MAX_ATOMIC_MESSAGE_BYTES) {
+        if (request instanceof Session.PendingFragment || request.sizeBytes() > Cpg.MAX_ATOMIC_MESSAGE_BYTES) {
             return sendFragments(ring, session, request);
         }
         boolean isAccepted = request.isForObservers
@@ -160,41 +168,36 @@ final class Sender {
     }
 
     private boolean sendFragments(ServiceContext ring, Session session, Session.Pending request) {
-        GroupMember self = session.self();
-        int length = request.sizeBytes();
-        long changes = service.changesOf(session);
-        if (request.sentBytes > 0 && request.groupChanges != changes) {
-            // An empty first fragment makes receivers drop the fragments that they hold. Otherwise they would wait for
-            // the rest forever.
-            CpgMessages.putPartial(partialHeader, session.name(), self, 0, 0, CpgMessages.FIRST);
-            if (!ring.multicast(partialHeader, EMPTY)) {
-                return false;
+        try {
+            boolean isAccepted = request instanceof Session.PendingFragment fragment
+                    ? session.fragments().send(ring, fragment.type, fragment.messageBytes, fragment.message)
+                    : sendRemainder(ring, session, request);
+            if (isAccepted) {
+                done(session, request);
             }
+            return isAccepted;
+        } catch (CorosyncException cancelled) {
             if (session.take(request)) {
-                service.fail(
-                        request,
-                        new CorosyncException(
-                                CorosyncStatus.INTERRUPT,
-                                "The membership of group " + session.name()
-                                        + " changed between the fragments of a message of " + length
-                                        + " bytes. No member received it; send it again."));
+                service.fail(request, cancelled);
             }
             return true;
         }
-        request.groupChanges = changes;
+    }
+
+    /** Sends the unsent part of a long message. Returns false if the ring's send queue is full. */
+    private static boolean sendRemainder(ServiceContext ring, Session session, Session.Pending request) {
+        int length = request.sizeBytes();
         while (request.sentBytes < length) {
             int fragmentBytes = Math.min(length - request.sentBytes, Cpg.MAX_ATOMIC_MESSAGE_BYTES);
-            int type = request.sentBytes == 0
-                    ? CpgMessages.FIRST
-                    : request.sentBytes + fragmentBytes == length ? CpgMessages.LAST : CpgMessages.CONTINUED;
-            CpgMessages.putPartial(partialHeader, session.name(), self, length, fragmentBytes, type);
+            FragmentType type = request.sentBytes == 0
+                    ? FragmentType.FIRST
+                    : request.sentBytes + fragmentBytes == length ? FragmentType.LAST : FragmentType.CONTINUED;
             ByteBuffer bytes = request.message.slice(request.message.position() + request.sentBytes, fragmentBytes);
-            if (!ring.multicast(partialHeader, bytes)) {
+            if (!session.fragments().send(ring, type, length, bytes)) {
                 return false;
             }
             request.sentBytes += fragmentBytes;
         }
-        done(session, request);
         return true;
     }
 

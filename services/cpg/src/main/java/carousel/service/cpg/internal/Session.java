@@ -4,6 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
@@ -11,6 +12,8 @@ import carousel.api.cpg.GroupName;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
+import carousel.api.service.ServiceContext;
+import carousel.service.cpg.internal.MessageMemory.Block;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -52,11 +55,10 @@ final class Session implements CpgSession {
     }
 
     /** A queued message and its result. {@link #run} completes the result. */
-    static final class Pending extends CompletableFuture<Void> implements Runnable {
+    static class Pending extends CompletableFuture<Void> implements Runnable {
         final ByteBuffer message;
         final boolean isForObservers;
         int sentBytes;
-        long groupChanges;
 
         Pending(ByteBuffer message, boolean isForObservers) {
             this.isForObservers = isForObservers;
@@ -67,9 +69,31 @@ final class Session implements CpgSession {
             return message.remaining();
         }
 
+        /** Releases the memory of the message. Called once, when the message has been sent or has failed. */
+        void release() {}
+
         @Override
         public void run() {
             complete(null);
+        }
+    }
+
+    /** A copy of a fragment that the ring could not accept immediately. */
+    static final class PendingFragment extends Pending {
+        final FragmentType type;
+        final int messageBytes;
+        private final Block block;
+
+        PendingFragment(FragmentType type, int messageBytes, Block block) {
+            super(block.bytes.duplicate().flip(), false);
+            this.type = type;
+            this.messageBytes = messageBytes;
+            this.block = block;
+        }
+
+        @Override
+        void release() {
+            block.release();
         }
     }
 
@@ -81,6 +105,7 @@ final class Session implements CpgSession {
 
     private final ByteBuffer header = CpgMessages.newMcastHeader();
     private int headerNodeId;
+    private @Nullable FragmentSequence fragments;
 
     final GroupListener listener;
     final Mailbox mailbox;
@@ -147,6 +172,13 @@ final class Session implements CpgSession {
         return CpgMessages.putMcastLength(header, lengthBytes);
     }
 
+    FragmentSequence fragments() {
+        if (fragments == null) {
+            fragments = new FragmentSequence(service, this);
+        }
+        return fragments;
+    }
+
     /** Returns whether this session belongs to one of Carousel's own services, as opposed to an application. */
     boolean isService() {
         return listener instanceof InternalGroupListener;
@@ -192,7 +224,7 @@ final class Session implements CpgSession {
 
     @Override
     public CompletableFuture<Void> multicast(ByteBuffer message) {
-        return enqueue(message, false);
+        return enqueue(new Pending(message.slice(), false));
     }
 
     @Override
@@ -202,7 +234,47 @@ final class Session implements CpgSession {
         }
         return message.remaining() > Cpg.MAX_ATOMIC_MESSAGE_BYTES
                 ? CompletableFuture.failedFuture(tooBig(message))
-                : enqueue(message, true);
+                : enqueue(new Pending(message.slice(), true));
+    }
+
+    @Override
+    public CompletableFuture<Void> multicastFragment(FragmentType type, int messageBytes, ByteBuffer fragment) {
+        if (fragment.remaining() > Cpg.MAX_ATOMIC_MESSAGE_BYTES) {
+            return CompletableFuture.failedFuture(tooBig(fragment));
+        }
+        if (messageBytes <= 0) {
+            return CompletableFuture.failedFuture(new CorosyncException(
+                    CorosyncStatus.INVALID_PARAM,
+                    "A fragmented message has " + messageBytes + " bytes, expected at least 1."));
+        }
+        return sendOrQueue(type, messageBytes, fragment);
+    }
+
+    @Override
+    public void cancelFragments() {
+        // This fails only if the session has ended or its queue is full. The receivers then drop the fragments when
+        // the session leaves the group or begins its next fragmented message.
+        var unused = sendOrQueue(FragmentType.FIRST, 0, ByteBuffer.allocate(0));
+    }
+
+    /** Queuing a fragment, instead of rejecting it, gives this session its turn among the node's other senders. */
+    private CompletableFuture<Void> sendOrQueue(FragmentType type, int messageBytes, ByteBuffer fragment) {
+        ServiceContext ring = service.context();
+        try {
+            if (ring != null
+                    && service.blockReason(ring, this) == BlockReason.NONE
+                    && endReason == null
+                    && !service.isRingContended()
+                    && fragments().send(ring, type, messageBytes, fragment)) {
+                return CompletableFuture.completedFuture(null);
+            }
+        } catch (CorosyncException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        int length = fragment.remaining();
+        Block copy = ring == null ? Block.onHeap(length) : service.memory().take(length);
+        copy.append(fragment, fragment.position(), length);
+        return enqueue(new PendingFragment(type, messageBytes, copy));
     }
 
     private static CorosyncException tooBig(ByteBuffer message) {
@@ -212,19 +284,20 @@ final class Session implements CpgSession {
                         + ".");
     }
 
-    private CompletableFuture<Void> enqueue(ByteBuffer message, boolean isForObservers) {
+    private CompletableFuture<Void> enqueue(Pending request) {
         String endedWith = endReason;
         if (endedWith != null) {
+            request.release();
             return CompletableFuture.failedFuture(failure(endedWith));
         }
         if (pendingCount.incrementAndGet() > MAX_PENDING_MESSAGES) {
             pendingCount.decrementAndGet();
+            request.release();
             return CompletableFuture.failedFuture(new CorosyncException(
                     CorosyncStatus.TRY_AGAIN,
                     "The session of group " + name + " has " + MAX_PENDING_MESSAGES
                             + " messages queued already. Wait for their results and try again."));
         }
-        Pending request = new Pending(message.slice(), isForObservers);
         pending.add(request);
         service.wake();
         if (endReason != null) { // the session ended concurrently, so nothing else will drain the queue
@@ -295,6 +368,7 @@ final class Session implements CpgSession {
         boolean waiting = current.compareAndSet(message, null);
         if (waiting) {
             pendingCount.decrementAndGet();
+            message.release();
         }
         return waiting;
     }
@@ -316,13 +390,18 @@ final class Session implements CpgSession {
 
     private void fail(Pending message) {
         pendingCount.decrementAndGet();
+        message.release();
         String reason = endReason;
         service.fail(message, failure(reason == null ? "The session of group " + name + " has ended." : reason));
     }
 
-    /** Prepares to join again after the node restarts. A partly sent message is then sent from its start. */
+    /**
+     * Prepares to join again after the node restarts. A partly sent message is then sent from its start, or fails with
+     * INTERRUPT if the application sends it one fragment at a time.
+     */
     void rejoin() {
         state = State.JOINING;
+        fragments = null;
         Pending first = current.get();
         if (first != null) {
             first.sentBytes = 0;

@@ -119,8 +119,8 @@ class CpgLongMessageTest {
         Session session = one.service.join(JoinRequest.of("g"), new RecordingListener(), Runnable::run);
         group.sessions().add(session);
         GroupMember sender = new GroupMember(2, 9);
-        group.startAssembly(sender, 10, 1);
+        group.assemblies().put(sender, new Assembly(10, 1, null));
         group.removeSession(session);
-        assertNull(group.assembly(sender));
+        assertNull(group.assemblies().of(sender));
     }
 }

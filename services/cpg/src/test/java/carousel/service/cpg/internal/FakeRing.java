@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Rings of services in one thread: what one sends, all of its ring get, in one order. Everything runs in {@link #run}. */
@@ -47,6 +48,7 @@ final class FakeRing {
         final int id;
         final CpgService service;
         private final Queue<Runnable> tasks = new ArrayDeque<>();
+        private final List<Runnable> slowTimers = new ArrayList<>();
         private @Nullable Ring ring;
         private boolean processing;
         Software software = Software.CAROUSEL;
@@ -148,7 +150,7 @@ final class FakeRing {
                 @Override
                 public void start(long delayNanos) {
                     isRunning = true;
-                    execute(() -> {
+                    (delayNanos < TimeUnit.SECONDS.toNanos(1) ? tasks : slowTimers).add(() -> {
                         if (isRunning) {
                             isRunning = false;
                             task.run();
@@ -166,6 +168,13 @@ final class FakeRing {
                     return isRunning;
                 }
             };
+        }
+
+        /** Fires the timers that were started with a delay of a second or more. */
+        void fireSlowTimers() {
+            List<Runnable> due = List.copyOf(slowTimers);
+            slowTimers.clear();
+            due.forEach(Runnable::run);
         }
 
         private void enter(String what) {
