@@ -4,8 +4,9 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.FragmentListener;
+import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.GroupChange;
-import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.api.cpg.JoinRequest;
@@ -52,12 +53,7 @@ final class CpgIpcSession implements IpcSession {
 
     private State state = State.UNJOINED;
     private @Nullable Membership membership;
-    private @Nullable LongMessage longMessage;
-    /**
-     * Whether the fragmented message being received must fail, because the group changed or the memory reserved for the
-     * message was revoked.
-     */
-    private boolean longMessageInterrupted;
+    private @Nullable FragmentSender fragments;
 
     CpgIpcSession(
             Cpg cpg,
@@ -139,6 +135,7 @@ final class CpgIpcSession implements IpcSession {
             return respond(CpgResponses.error(CpgResponses.JOIN, e.status()));
         }
         membership = created;
+        fragments = new FragmentSender(client, created.session(), longMessages);
         client.setFlowGroup(group);
         state = State.JOIN_STARTED;
         return respond(CpgResponses.ok(CpgResponses.JOIN));
@@ -195,82 +192,12 @@ final class CpgIpcSession implements IpcSession {
                 : respond(CpgResponses.ok(CpgResponses.MULTICAST));
     }
 
-    /**
-     * Adds a fragment, and multicasts the message once it is complete. The response to the last fragment reports
-     * whether the multicast succeeded.
-     */
     private Progress part(ByteBuffer request) {
-        Membership joined = membership;
-        if (joined == null || state != State.JOINED) {
+        if (fragments == null || state != State.JOINED) {
             return respond(CpgResponses.error(
                     CpgResponses.PART, state == State.JOIN_STARTED ? CorosyncStatus.BUSY : CorosyncStatus.NOT_EXIST));
         }
-        int type = CpgRequests.partType(request);
-        if (type == CpgRequests.FIRST && client.isCongested()) {
-            // Reject instead of delaying the response: this client may be the slow reader, and it cannot read while it
-            // waits. Only a first fragment is rejected, because rejecting a later one makes libcpg restart the message.
-            return respond(CpgResponses.error(CpgResponses.PART, CorosyncStatus.TRY_AGAIN));
-        }
-        ByteBuffer bytes = CpgRequests.part(request);
-        int totalLength = CpgRequests.totalLength(request);
-        if (type == CpgRequests.FIRST) {
-            dropLongMessage();
-            longMessageInterrupted = false;
-            if (totalLength < 0 || totalLength > longMessages.maxMessageBytes()) {
-                return endLongMessage(CorosyncStatus.TOO_BIG);
-            }
-            LongMessageBudget.Reservation reservation =
-                    longMessages.reserve(totalLength, client.loop().nanoTime(), this::longMessageRevoked);
-            if (reservation == null) {
-                return endLongMessage(CorosyncStatus.TRY_AGAIN);
-            }
-            longMessage = new LongMessage(totalLength, reservation);
-        }
-        LongMessage incomplete = longMessage;
-        if (longMessageInterrupted) {
-            return endLongMessage(CorosyncStatus.INTERRUPT);
-        }
-        if (incomplete == null || bytes == null || !incomplete.add(bytes)) {
-            return endLongMessage(CorosyncStatus.INVALID_PARAM);
-        }
-        LongMessageBudget.Reservation reservation = incomplete.reservation();
-        reservation.fragmentReceived(client.loop().nanoTime(), type == CpgRequests.LAST);
-        if (type != CpgRequests.LAST) {
-            return respond(CpgResponses.ok(CpgResponses.PART));
-        }
-        ByteBuffer whole = incomplete.reassemble();
-        if (whole == null) {
-            return endLongMessage(CorosyncStatus.INVALID_PARAM);
-        }
-        CompletableFuture<Void> sent = joined.session().multicast(whole);
-        longMessage = null;
-        return respondWhenDone(
-                CpgResponses.PART,
-                sent.whenComplete((nothing, failure) -> reservation.release()),
-                unused -> CpgResponses.ok(CpgResponses.PART));
-    }
-
-    private void longMessageRevoked() {
-        LOG.warn(
-                "Dropped an incomplete message of process {}: the process stopped sending fragments, and another"
-                        + " client needs the memory.",
-                client.processId());
-        dropLongMessage();
-        longMessageInterrupted = true;
-    }
-
-    private void dropLongMessage() {
-        LongMessage dropped = longMessage;
-        longMessage = null;
-        if (dropped != null) {
-            dropped.reservation().release();
-        }
-    }
-
-    private Progress endLongMessage(CorosyncStatus status) {
-        dropLongMessage();
-        longMessageInterrupted = false;
-        return respond(CpgResponses.error(CpgResponses.PART, status));
+        return fragments.send(request);
     }
 
     private Progress membership(ByteBuffer request) {
@@ -336,11 +263,14 @@ final class CpgIpcSession implements IpcSession {
     private void leftGroup() {
         membership = null;
         state = State.UNJOINED;
-        dropLongMessage();
+        if (fragments != null) {
+            fragments.release();
+            fragments = null;
+        }
         client.setFlowGroup(new Object());
     }
 
-    private final class Membership implements GroupListener {
+    private final class Membership implements FragmentListener {
         private final GroupName group;
         private final int processId;
         private final ByteBuffer messageHead;
@@ -369,32 +299,38 @@ final class CpgIpcSession implements IpcSession {
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {
             int length = message.remaining();
-            if (length <= CpgResponses.maxPartBytes()) {
+            if (length <= Cpg.MAX_ATOMIC_MESSAGE_BYTES) {
                 CpgResponses.putMessage(messageHead, sender, length);
                 client.send(messageHead, message);
-                return;
+            } else {
+                send(sender, length, Fragment.split(message, true, true));
             }
+        }
+
+        @Override
+        public void fragmentDelivered(GroupMember sender, FragmentType type, int messageBytes, ByteBuffer fragment) {
+            send(sender, messageBytes, Fragment.split(fragment, type));
+        }
+
+        private void send(GroupMember sender, int messageBytes, List<Fragment> parts) {
             ByteBuffer head = partHead;
             if (head == null) {
                 head = CpgResponses.newPartMessage(group);
                 partHead = head;
             }
-            for (int sent = 0; sent < length; ) {
-                int fragmentBytes = Math.min(length - sent, CpgResponses.maxPartBytes());
-                int type = sent == 0
-                        ? CpgRequests.FIRST
-                        : sent + fragmentBytes == length ? CpgRequests.LAST : CpgRequests.CONTINUED;
-                CpgResponses.putPartMessage(head, sender, length, fragmentBytes, type);
-                client.send(head, message.slice(message.position() + sent, fragmentBytes));
-                sent += fragmentBytes;
+            for (Fragment part : parts) {
+                CpgResponses.putPartMessage(
+                        head,
+                        sender,
+                        messageBytes,
+                        part.bytes().remaining(),
+                        part.type().number());
+                client.send(head, part.bytes());
             }
         }
 
         @Override
         public void membershipChanged(GroupChange change) {
-            if (longMessage != null) {
-                longMessageInterrupted = true;
-            }
             if (state == State.JOIN_STARTED && change.joined().stream().anyMatch(joined -> isSelf(joined.member()))) {
                 state = State.JOINED;
             }

@@ -1,6 +1,7 @@
 package carousel.ipc.internal.cpg;
 
 import carousel.api.cpg.Cpg;
+import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.GroupName;
 import carousel.api.ipc.IpcService;
 import carousel.ipc.internal.message.Messages;
@@ -58,12 +59,6 @@ final class CpgRequests {
     static final int MULTICAST_BYTES = 40;
     /** Offset of the data in a request that carries one fragment (part) of a long message. */
     static final int PART_BYTES = 56;
-
-    /** The position of a fragment in a long message: first, continued or last. */
-    static final int FIRST = 1;
-
-    static final int CONTINUED = 2;
-    static final int LAST = 3;
 
     private static final int[] MIN_BYTES = {168, 160, MULTICAST_BYTES, 152, 16, 160, 24, 24, 16, 152, 32, 24, PART_BYTES
     };
@@ -141,8 +136,8 @@ final class CpgRequests {
         return request.getInt(TOTAL_LENGTH);
     }
 
-    static int partType(ByteBuffer request) {
-        return request.getInt(PART_TYPE);
+    static FragmentType partType(ByteBuffer request) {
+        return FragmentType.of(request.getInt(PART_TYPE));
     }
 
     /** Returns the message fragment that a request carries, or null if the length field exceeds the request. */

@@ -1,7 +1,6 @@
 package carousel.ipc.internal.cpg;
 
 import carousel.api.CorosyncStatus;
-import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupChange.Changed;
 import carousel.api.cpg.GroupMember;
@@ -190,9 +189,5 @@ final class CpgResponses {
 
     private static void putAddress(ByteBuffer message, int at, GroupMember member, int reason) {
         message.putInt(at, member.nodeId()).putInt(at + 8, member.processId()).putInt(at + 16, reason);
-    }
-
-    static int maxPartBytes() {
-        return Cpg.MAX_ATOMIC_MESSAGE_BYTES;
     }
 }

@@ -6,19 +6,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the Java heap that the fragmented messages of all clients use while the node reassembles and sends them.
- * Thread-safe, because the result of a send may arrive on any thread.
+ * Limits the total size of the fragmented messages that this node's clients are sending. This node passes each fragment
+ * on, but every node with a Java listener in the group holds the fragments until the message is complete. The limits
+ * are fractions of the heap, like those of the receivers. Use it on the event loop only.
  */
 final class LongMessageBudget {
     /** A client that sends no fragment for this long loses its reservation when another client needs it. */
     static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The heap memory that is reserved for one fragmented message. */
+    /** The share of the budget that one fragmented message has. */
     final class Reservation {
         private final int sizeBytes;
         private final Runnable revoked;
         private long activeNanos;
-        private boolean complete;
+        private boolean isWaitingForRing;
 
         private Reservation(int sizeBytes, long nowNanos, Runnable revoked) {
             this.sizeBytes = sizeBytes;
@@ -26,20 +27,25 @@ final class LongMessageBudget {
             activeNanos = nowNanos;
         }
 
-        /** Records a fragment's arrival. After the last fragment, the reservation can no longer be revoked. */
-        void fragmentReceived(long nowNanos, boolean last) {
-            synchronized (LongMessageBudget.this) {
-                activeNanos = nowNanos;
-                complete = last;
-            }
+        int sizeBytes() {
+            return sizeBytes;
         }
 
-        /** Releases the reserved memory. Further calls have no effect. */
+        /** Records a fragment's arrival. The reservation cannot be revoked while the client waits for the ring. */
+        void fragmentReceived() {
+            isWaitingForRing = true;
+        }
+
+        /** Records that the ring has accepted the fragment, so that the client can send the next one. */
+        void fragmentSent(long nowNanos) {
+            isWaitingForRing = false;
+            activeNanos = nowNanos;
+        }
+
+        /** Returns the share to the budget. Further calls have no effect. */
         void release() {
-            synchronized (LongMessageBudget.this) {
-                if (reservations.remove(this)) {
-                    reservedBytes -= sizeBytes;
-                }
+            if (reservations.remove(this)) {
+                reservedBytes -= sizeBytes;
             }
         }
     }
@@ -57,14 +63,15 @@ final class LongMessageBudget {
     }
 
     /**
-     * Reserves memory for a message, or returns null when the client has to try again later.
+     * Reserves a share for a message, or returns null when the client has to try again later.
      *
      * @param revoked called during another client's reservation when this message has to be dropped
      */
-    synchronized @Nullable Reservation reserve(int sizeBytes, long nowNanos, Runnable revoked) {
+    @Nullable
+    Reservation reserve(int sizeBytes, long nowNanos, Runnable revoked) {
         while (reservedBytes + sizeBytes > heapBytes / 4) {
             Reservation idle = reservations.stream()
-                    .filter(other -> !other.complete && nowNanos - other.activeNanos >= IDLE_TIMEOUT_NANOS)
+                    .filter(other -> !other.isWaitingForRing && nowNanos - other.activeNanos >= IDLE_TIMEOUT_NANOS)
                     .findFirst()
                     .orElse(null);
             if (idle == null) {

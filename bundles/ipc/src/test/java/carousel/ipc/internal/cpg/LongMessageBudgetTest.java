@@ -33,8 +33,9 @@ class LongMessageBudgetTest {
 
     @Test
     void revokesOnlyTheIncompleteMessageOfAStoppedClient() {
-        first.fragmentReceived(nowNanos, true);
-        second.fragmentReceived(nowNanos + 1, false);
+        first.fragmentReceived();
+        second.fragmentReceived();
+        second.fragmentSent(nowNanos + 1);
         nowNanos += LongMessageBudget.IDLE_TIMEOUT_NANOS;
         assertNull(reserve("third"));
         nowNanos++;

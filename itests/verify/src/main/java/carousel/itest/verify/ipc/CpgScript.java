@@ -2,6 +2,8 @@ package carousel.itest.verify.ipc;
 
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.FragmentListener;
+import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
@@ -11,14 +13,11 @@ import carousel.api.cpg.RingListener;
 import carousel.api.ipc.IpcService;
 import carousel.api.totem.RingId;
 import carousel.ipc.internal.cpg.CpgIpcService;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -28,11 +27,9 @@ import org.jspecify.annotations.Nullable;
 /** Replays the recorded results of the CPG service. */
 final class CpgScript extends Script implements Cpg {
     private static final int JOIN_CURRENT_RING = 1;
-    private static final int LAST = 3;
 
     private final HeapMemory memory = new HeapMemory();
     private final Map<Long, Long> ownHandles;
-    private final Set<Message> notified = new HashSet<>();
     private @Nullable GroupListener member;
     private @Nullable RingListener follower;
     private GroupMember self = new GroupMember(0, 0);
@@ -143,9 +140,6 @@ final class CpgScript extends Script implements Cpg {
 
     @Override
     void event(Message event) {
-        if (!notified.add(event)) {
-            return;
-        }
         MessageFields fields = event.fields();
         GroupListener listener = member;
         if (event.name().equals("RES_TOTEM_CONFCHG_CALLBACK")) {
@@ -166,7 +160,13 @@ final class CpgScript extends Script implements Cpg {
                 event.name().equals("RES_CONFCHG_CALLBACK") ? 0 : fields.integer("process"));
         switch (event.name()) {
             case "RES_DELIVER_CALLBACK" -> listener.delivered(sender, ByteBuffer.wrap(fields.bytes("data")));
-            case "RES_PARTIAL_DELIVER_CALLBACK" -> listener.delivered(sender, reassemble(event));
+            case "RES_PARTIAL_DELIVER_CALLBACK" ->
+                ((FragmentListener) listener)
+                        .fragmentDelivered(
+                                sender,
+                                FragmentType.of(fields.integer("type")),
+                                fields.integer("whole"),
+                                ByteBuffer.wrap(fields.bytes("data")));
             default -> change(listener, fields);
         }
     }
@@ -182,20 +182,6 @@ final class CpgScript extends Script implements Cpg {
                         .toList(),
                 all.subList(members, left),
                 all.subList(left, all.size())));
-    }
-
-    /** A long message: this part and those that follow. */
-    private ByteBuffer reassemble(Message first) {
-        ByteArrayOutputStream whole = new ByteArrayOutputStream();
-        whole.writeBytes(first.fields().bytes("data"));
-        for (Message part : transcript.after(first, message -> message.name().equals(first.name()))) {
-            notified.add(part);
-            whole.writeBytes(part.fields().bytes("data"));
-            if (part.fields().integer("type") == LAST) {
-                break;
-            }
-        }
-        return ByteBuffer.wrap(whole.toByteArray());
     }
 
     private final class Session implements CpgSession {
@@ -222,6 +208,14 @@ final class CpgScript extends Script implements Cpg {
 
         @Override
         public CompletableFuture<Void> multicast(ByteBuffer message) {
+            return done();
+        }
+
+        @Override
+        public CompletableFuture<Void> multicastFragment(FragmentType type, int messageBytes, ByteBuffer fragment) {
+            recordArgument("type", type.number());
+            recordArgument("whole", messageBytes);
+            recordArgument("length", fragment.remaining());
             return done();
         }
 
