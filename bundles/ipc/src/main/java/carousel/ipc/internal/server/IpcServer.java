@@ -390,16 +390,18 @@ public final class IpcServer implements StatisticsSource {
 
     @Override
     public CompletionStage<Map<String, CmapValue>> read() {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    SortedMap<String, CmapValue> keys = new TreeMap<>();
-                    List<ClientConnection> all = connections();
-                    keys.put(PREFIX + "global.active", CmapValue.unsigned64(all.size()));
-                    keys.put(PREFIX + "global.closed", CmapValue.unsigned64(closedConnections));
-                    all.forEach(connection -> connection.statistics().put(keys));
-                    return keys;
-                },
-                loop);
+        return loop.inEventLoop()
+                ? CompletableFuture.completedFuture(counters())
+                : CompletableFuture.supplyAsync(this::counters, loop);
+    }
+
+    private Map<String, CmapValue> counters() {
+        SortedMap<String, CmapValue> keys = new TreeMap<>();
+        List<ClientConnection> all = connections();
+        keys.put(PREFIX + "global.active", CmapValue.unsigned64(all.size()));
+        keys.put(PREFIX + "global.closed", CmapValue.unsigned64(closedConnections));
+        all.forEach(connection -> connection.statistics().put(keys));
+        return keys;
     }
 
     @Override

@@ -4,7 +4,9 @@ import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
 import carousel.api.service.NodeControl;
+import carousel.api.service.ServiceContext;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -27,9 +29,13 @@ record NodeSource(
         Function<NodeControl, Map<String, CmapValue>> reading,
         Consumer<NodeControl> clearing)
         implements StatisticsSource {
+    /** Reads immediately on the event loop. A C client reads each key separately, and a query costs two thread switches. */
     @Override
     public CompletionStage<Map<String, CmapValue>> read() {
-        return node.query(reading);
+        ServiceContext context = node.context();
+        return context != null && context.loop().inEventLoop()
+                ? CompletableFuture.completedFuture(reading.apply(context.control()))
+                : node.query(reading);
     }
 
     @Override
