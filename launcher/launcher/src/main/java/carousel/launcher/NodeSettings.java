@@ -63,6 +63,10 @@ record NodeSettings(
         }
         all.put(Constants.FRAMEWORK_STORAGE, cache(work).toString());
         all.replace("felix.fileinstall.tmpdir", state + "/tmp", work + "/tmp");
+        // Without NIO, File Install reports every file as changed at each recursive scan.
+        if ("recurse".equals(all.get("felix.fileinstall.subdir.mode"))) {
+            all.put("felix.fileinstall.disableNio2", "false");
+        }
         // Let Declarative Services cache parsed component descriptors, so that a prebuilt bundle cache includes them.
         all.put("ds.cache.metadata", "true");
         return all;
