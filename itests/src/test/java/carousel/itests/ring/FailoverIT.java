@@ -12,7 +12,10 @@ import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,7 @@ class FailoverIT {
     Path directory;
 
     private NamespaceRing ring;
+    private int size;
 
     @BeforeEach
     void checkMachine() throws IOException, InterruptedException {
@@ -46,6 +50,7 @@ class FailoverIT {
     }
 
     private void start(int daemons, int carouselNodes, int tokenMillis) throws IOException, InterruptedException {
+        size = daemons + carouselNodes;
         ring = new NamespaceRing(
                 directory,
                 daemons,
@@ -76,11 +81,20 @@ class FailoverIT {
                 () -> ring.log(nodeId).contains(text));
     }
 
+    /** Returns the ids of all nodes except one, or of all nodes if {@code excluded} is 0. */
+    private Integer[] allBut(int excluded) {
+        return IntStream.rangeClosed(1, size)
+                .filter(id -> id != excluded)
+                .boxed()
+                .toArray(Integer[]::new);
+    }
+
     /** Cuts a node off until both sides have formed their rings, and returns how long the majority took. */
-    private Duration isolate(int victim, int first, int second) throws IOException, InterruptedException {
+    private Duration isolate(int victim) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        ring.cluster().run("partition", first + "," + second, Integer.toString(victim));
-        ring.awaitRing(first, second);
+        String others = Arrays.stream(allBut(victim)).map(String::valueOf).collect(Collectors.joining(","));
+        ring.cluster().run("partition", others, Integer.toString(victim));
+        ring.awaitRing(allBut(victim));
         Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
         ring.awaitRing(victim);
         ring.cluster().run("heal");
@@ -91,13 +105,13 @@ class FailoverIT {
      * Isolates a node twice, which quarantines it, and returns the shorter time to its eviction. Once is enough if a
      * busy machine has already made the node lose contact.
      */
-    private Duration flap(int victim, int first, int second) throws IOException, InterruptedException {
-        Duration once = isolate(victim, first, second);
-        if (ring.node(ring.isReal(victim) ? second : victim).shell("quarantine").contains("node" + victim + " ")) {
+    private Duration flap(int victim) throws IOException, InterruptedException {
+        Duration once = isolate(victim);
+        if (ring.node(ring.isReal(victim) ? size : victim).shell("quarantine").contains("node" + victim + " ")) {
             return once;
         }
-        ring.awaitRing(1, 2, 3);
-        Duration twice = isolate(victim, first, second);
+        ring.awaitRing(allBut(0));
+        Duration twice = isolate(victim);
         return once.compareTo(twice) < 0 ? once : twice;
     }
 
@@ -119,7 +133,7 @@ class FailoverIT {
         start(0, 3, 3000);
         String timeoutsBefore = consensusTimeouts(2);
 
-        flap(1, 2, 3);
+        flap(1);
 
         awaitLog(2, "Node 1 was removed from the ring: it has not responded");
         assertEquals(timeoutsBefore, consensusTimeouts(2));
@@ -145,7 +159,7 @@ class FailoverIT {
     void evictsADaemonBesideAnotherOnCorosyncsSchedule() throws Exception {
         start(2, 1, 1000);
 
-        Duration elapsed = isolate(2, 1, 3);
+        Duration elapsed = isolate(2);
 
         assertTrue(elapsed.compareTo(COROSYNC_SCHEDULE) >= 0, elapsed.toString());
         ring.awaitRing(1, 2, 3);
@@ -178,7 +192,7 @@ class FailoverIT {
     void evictsFlappingDaemonOnCorosyncsSchedule() throws Exception {
         start(1, 2, 1000);
 
-        Duration fastest = flap(1, 2, 3);
+        Duration fastest = flap(1);
 
         assertTrue(fastest.compareTo(COROSYNC_SCHEDULE) >= 0, fastest.toString());
         awaitLog(3, "Node 1 is quarantined");
@@ -188,15 +202,36 @@ class FailoverIT {
 
     /** The daemons are the victim's neighbours, and one is the representative. */
     @Test
-    void flappingNodeStaysAwayFromDaemonsUntilTheyNeedItsVote() throws Exception {
+    void flappingNodeRejoinsDaemonsThatHaveNoVoteToSpare() throws Exception {
         start(2, 1, 1000);
 
-        Duration fastest = flap(3, 1, 2);
+        Duration fastest = flap(3);
 
         assertTrue(fastest.compareTo(COROSYNC_SCHEDULE) >= 0, fastest.toString());
         awaitLog(3, "Node 3 (this node) is quarantined");
-        ring.awaitRing(1, 2);
-        ring.kill(2);
-        ring.awaitRing(1, 3);
+        ring.awaitRing(1, 2, 3);
+    }
+
+    @Test
+    @Soak
+    void flappingNodeStaysAwayFromDaemonsUntilTheyNeedItsVote() throws Exception {
+        start(4, 1, 1000);
+
+        flap(5);
+
+        awaitLog(5, "Node 5 (this node) is quarantined");
+        Await.until(
+                "the links of node 5 are up",
+                NamespaceRing.TIMEOUT,
+                () -> ring.node(5)
+                                .shell("carousel:links")
+                                .lines()
+                                .filter(line -> line.contains(" udp ") && line.contains(" connected "))
+                                .count()
+                        == 4);
+        ring.awaitRing(1, 2, 3, 4);
+        ring.kill(3);
+        ring.kill(4);
+        ring.awaitRing(1, 2, 5);
     }
 }
