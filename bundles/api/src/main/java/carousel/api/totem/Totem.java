@@ -103,6 +103,13 @@ public interface Totem extends AutoCloseable {
      */
     default void setFailover(FailoverSettings settings) {}
 
+    /**
+     * Enables or disables token parking: between messages, the token waits at the member that is likely to send next,
+     * instead of rotating (totem-protocol 24). The ring parks the token only while all members have enabled it. A change
+     * applies at the next visit of the token, and may be made before {@link #start}. The initial value is false.
+     */
+    default void setTokenParking(boolean enabled) {}
+
     /** Signals that {@link TotemNetwork#connectivity} has new path measurements or new state from a peer. */
     default void connectivityChanged() {}
 

@@ -19,6 +19,7 @@ import carousel.totem.internal.wire.MergeDetect;
 import carousel.totem.internal.wire.MessageType;
 import carousel.totem.internal.wire.OrfToken;
 import carousel.totem.internal.wire.RingIdField;
+import carousel.totem.internal.wire.TokenRequest;
 import carousel.totem.internal.wire.ValidationResult;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -95,7 +96,7 @@ final class DatagramIntake {
         }
         context.statistics.count(counterFor(type));
         switch (type) {
-            case ORF_TOKEN -> tokenPassing.received(datagram, at);
+            case ORF_TOKEN -> tokenPassing.received(datagram, at, length);
             case MCAST -> messageReceived(datagram, at, length);
             case MERGE_DETECT -> {
                 if (!RingIdField.matches(datagram, at + MergeDetect.RING_OFFSET, context.ringId)) {
@@ -109,9 +110,17 @@ final class DatagramIntake {
             case COMMIT_TOKEN -> commitment.received(datagram, at);
             case HOLD_CANCEL -> {
                 if (RingIdField.matches(datagram, at + HoldCancel.RING_OFFSET, context.ringId)) {
-                    tokenPassing.holdCancelReceived();
+                    holdCancelReceived(datagram, at, length);
                 }
             }
+        }
+    }
+
+    private void holdCancelReceived(ByteBuffer datagram, int at, int length) {
+        if (TokenRequest.isPresent(datagram, at, length)) {
+            tokenPassing.requestReceived(TokenRequest.tokenSeq(datagram, at), TokenRequest.isRepeated(datagram, at));
+        } else {
+            tokenPassing.holdCancelReceived();
         }
     }
 
@@ -194,6 +203,7 @@ final class DatagramIntake {
         Header.target(frame.bytes, 0, 0);
         window.put(seq, frame);
         if (states.is(RingState.OPERATIONAL)) {
+            tokenPassing.messageReceived(Mcast.systemFrom(datagram, at));
             delivery.deliverContiguous(window);
         }
     }

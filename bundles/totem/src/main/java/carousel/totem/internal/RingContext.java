@@ -45,6 +45,12 @@ public final class RingContext {
     public boolean running;
     /** Set while this member is leaving and its last messages are waiting for the token. */
     public boolean isLeaving;
+    /** Set while the listener wants a call after each token visit. */
+    public boolean wantsTokenSteps;
+    /** Whether this member takes part in token parking (totem-protocol 24). */
+    public boolean isParkingEnabled;
+    /** The nodes of the configuration, or none if they are unknown. */
+    public final NodeSet configuredNodes = new NodeSet();
 
     /**
      * The current ring id (Corosync's my_ring). In COMMIT and RECOVERY it is already the new ring's id, and it keeps

@@ -16,7 +16,7 @@ import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.membership.GatherReason;
 import carousel.totem.internal.message.SendQueues;
-import carousel.totem.internal.token.TokenHold;
+import carousel.totem.internal.token.TokenPassing;
 import carousel.totem.internal.token.TokenTimes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,11 +30,10 @@ public final class RingMember implements Totem {
     private final RingContext context;
     private final SendQueues sendQueues;
     private final RingStates states;
-    private final TokenHold hold;
+    private final TokenPassing tokenPassing;
     private final PauseDetection pauseDetection;
     private final DatagramIntake intake;
     private final LoopTimer leaveTimer;
-    private boolean wantTokenSteps;
 
     /** The ring that was installed at the time of the previous token visit. */
     private RingId visitedRing = RingId.NONE;
@@ -63,7 +62,7 @@ public final class RingMember implements Totem {
         context = new RingContext(settings, loop, network, store, listener, start);
         sendQueues = new SendQueues(context);
         states = new RingStates(context, sendQueues, this::visitEnded);
-        hold = states.tokenPassing().hold();
+        tokenPassing = states.tokenPassing();
         pauseDetection = new PauseDetection(context);
         intake = new DatagramIntake(context, states, pauseDetection);
         leaveTimer = context.newTimer(this::finishLeaving);
@@ -113,15 +112,15 @@ public final class RingMember implements Totem {
         if (!context.running || !sendQueues.add(senderNodeId, group, header, payload)) {
             return false;
         }
-        hold.requestToken();
+        tokenPassing.requestToken();
         return true;
     }
 
     @Override
     public void wantTokenSteps(boolean wanted) {
-        wantTokenSteps = wanted;
+        context.wantsTokenSteps = wanted;
         if (wanted && context.running) {
-            hold.requestToken();
+            tokenPassing.requestToken();
         }
     }
 
@@ -131,7 +130,7 @@ public final class RingMember implements Totem {
         context.transitionalStreams = false;
         sendQueues.resume();
         if (context.running && sendQueues.isTokenWanted()) {
-            hold.requestToken();
+            tokenPassing.requestToken();
         }
     }
 
@@ -186,7 +185,7 @@ public final class RingMember implements Totem {
             // would abort their recovery. They would see this node leave and rejoin, and would discard its partly
             // received messages.
             gatherRequestedIn = context.installedRingId;
-            hold.requestToken();
+            tokenPassing.requestToken();
         }
     }
 
@@ -207,7 +206,14 @@ public final class RingMember implements Totem {
 
     @Override
     public void setFailover(FailoverSettings settings) {
+        context.configuredNodes.clear();
+        settings.votes().keySet().forEach(context.configuredNodes::add);
         states.failover().configure(settings);
+    }
+
+    @Override
+    public void setTokenParking(boolean enabled) {
+        context.isParkingEnabled = enabled;
     }
 
     @Override
@@ -238,7 +244,7 @@ public final class RingMember implements Totem {
             finishLeaving();
         } else {
             context.start(leaveTimer, context.settings.tokenMillis());
-            hold.requestToken();
+            tokenPassing.requestToken();
         }
     }
 
@@ -265,7 +271,7 @@ public final class RingMember implements Totem {
      * leave, reports free space in the send queue, and starts a deferred gather.
      */
     private void visitEnded() {
-        if (context.running && wantTokenSteps && states.is(RingState.OPERATIONAL)) {
+        if (context.running && context.wantsTokenSteps && states.is(RingState.OPERATIONAL)) {
             context.listener.tokenSent();
         }
         if (context.isLeaving && sendQueues.isEmpty()) {

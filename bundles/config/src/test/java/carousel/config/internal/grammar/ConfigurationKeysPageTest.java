@@ -38,10 +38,10 @@ class ConfigurationKeysPageTest {
     private static final Pattern OTHER_PAGES = Pattern.compile("(sam|satellites|maglev)(\\..*)?");
 
     /** These keys do not show in the typed settings of the test cluster, so their defaults are not checked. */
-    private static final Pattern UNTYPED = Pattern.compile(
-            "(resources|nozzle)\\..*"
-                    + "|totem\\.(cluster_uuid|config_version|corosync_release|extra_sections|clear_node_high_bit|version)"
-                    + "|totem\\.(ip_version|key|failure_detection|quarantine_time|interface\\.(linknumber|mcastaddr|broadcast|ttl))");
+    private static final Pattern UNTYPED = Pattern.compile("(resources|nozzle)\\..*"
+            + "|totem\\.(cluster_uuid|config_version|corosync_release|extra_sections|clear_node_high_bit|version)"
+            + "|totem\\.(failure_detection|quarantine_time|token_parking)"
+            + "|totem\\.(ip_version|key|interface\\.(linknumber|mcastaddr|broadcast|ttl))");
 
     /** The reader passes on a new value of these keys, but the bundle that uses it reads it only at startup. */
     private static final Pattern READ_AT_STARTUP = Pattern.compile("resources\\.watchdog_.*"

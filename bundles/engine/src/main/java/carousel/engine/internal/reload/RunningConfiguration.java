@@ -75,7 +75,7 @@ public final class RunningConfiguration {
     /** Adds all other nodes and their links to the link manager. */
     public void openLinks() {
         linkKey.replace(current.key());
-        configureFailover();
+        configureExtensions();
         NodeConfiguration local = current.local();
         local.addresses().keySet().forEach(number -> logLink(current, number));
         for (NodeConfiguration peer : current.nodes()) {
@@ -88,9 +88,11 @@ public final class RunningConfiguration {
         }
     }
 
-    private void configureFailover() {
+    /** Applies the settings that Corosync does not have. */
+    private void configureExtensions() {
         knet.connectivity().configure(FailoverConfiguration.forLinks(current));
         totem.setFailover(FailoverConfiguration.forRing(current));
+        totem.setTokenParking(!"no".equals(current.keys().get("totem.token_parking")));
     }
 
     /** Logs a link in Corosync's wording: once per link number, not per peer. */
@@ -150,7 +152,7 @@ public final class RunningConfiguration {
                     ExitStatus.CONFIGURATION, List.of(new ConfigurationProblem(file, 0, text, part)));
         }
         current = change.next();
-        configureFailover();
+        configureExtensions();
         change.links().stream()
                 .filter(link -> link.kind() == LinkChange.Kind.ADDED
                         && link.nodeId() == current.local().nodeId())

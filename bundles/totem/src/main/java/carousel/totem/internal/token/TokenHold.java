@@ -14,7 +14,7 @@ import java.nio.ByteOrder;
  * members infer the hold from the token's unchanged sequence number, and must request the token when they need to send
  * (protocol rules T-2, T-3; totem-protocol 11).
  */
-public final class TokenHold {
+final class TokenHold {
     private final RingContext context;
     private final RingStates states;
     private final TokenTimers timers;
@@ -64,9 +64,21 @@ public final class TokenHold {
         lastSeq = seq;
         int limit = context.settings.seqnoUnchangedConst();
         boolean isAlone = context.newMembers.size() == 1; // If alone, no other member waits for a held token.
+        boolean isPrompt = isAlone || context.isParkingEnabled; // The delay would cost CPU time (protocol rule Y-10).
         isHeld = context.isRepresentative()
-                ? seqUnchanged > limit && (isAlone || delay.isOver(context.loop.nanoTime()))
+                ? seqUnchanged > limit && (isPrompt || delay.isOver(context.loop.nanoTime()))
                 : seqUnchanged >= limit;
+    }
+
+    /** Restarts the idle count, because the members park the token instead (protocol rule Y-1). */
+    void suspend() {
+        seqUnchanged = 0;
+        isHeld = false;
+    }
+
+    /** Returns whether the last token visit showed no new message. */
+    boolean wasIdleVisit() {
+        return wasIdleVisit;
     }
 
     /** Returns whether this node believes that the representative holds the token. */
@@ -85,7 +97,7 @@ public final class TokenHold {
     }
 
     /** Requests the token from the representative if it is being held (protocol rule H-2). */
-    public void requestToken() {
+    void requestToken() {
         if (!isHeld || states.is(RingState.GATHER) || states.is(RingState.COMMIT)) {
             return;
         }

@@ -44,6 +44,8 @@ public final class TokenPassing {
     private final TokenTimers timers;
     private final TokenHeartbeat heartbeat;
     private final TokenHold hold;
+    private final TokenParking parking;
+    private final ParkedVisit parked;
     private final TokenPacing pace = new TokenPacing();
     private final LoopTimer delayTimer;
 
@@ -85,14 +87,34 @@ public final class TokenPassing {
         timers = new TokenTimers(context, states, this::tokenRetransmitted);
         heartbeat = new TokenHeartbeat(context, states);
         hold = new TokenHold(context, states, timers, this::holdCancelReceived);
+        parking = new TokenParking(context);
+        parked = new ParkedVisit(context, this::sendOrReleaseParked, this::releaseParked);
     }
 
     public TokenTimers timers() {
         return timers;
     }
 
-    public TokenHold hold() {
-        return hold;
+    /** Makes the token come to this member soon, in case it is held or parked (protocol rules H-2, Y-4). */
+    public void requestToken() {
+        if (parked.isActive()) {
+            parked.scheduleSend();
+        } else if (parking.requestToken()) {
+            timers.retransmission().tokenRequested();
+        } else {
+            hold.requestToken();
+        }
+    }
+
+    /**
+     * Records a new message from another member. If an earlier one is missing, requests a token that may be parked, because only
+     * the token can request the retransmission (protocol rule Y-4).
+     */
+    public void messageReceived(int sender) {
+        parking.messageReceived(sender);
+        if (context.ringWindow.aru() != context.ringWindow.highSeq() && parking.requestToken()) {
+            timers.retransmission().tokenRequested();
+        }
     }
 
     /**
@@ -104,6 +126,8 @@ public final class TokenPassing {
         pace.reset();
         heartbeat.cancel();
         hold.end();
+        parking.reset();
+        parked.end();
         isResumable = false;
     }
 
@@ -123,7 +147,7 @@ public final class TokenPassing {
     }
 
     /** Processes a token visit. Ignores duplicate tokens and tokens from other rings. */
-    public void received(ByteBuffer received, int at) {
+    public void received(ByteBuffer received, int at, int receivedLength) {
         if (states.is(RingState.GATHER)
                 || states.is(RingState.COMMIT)
                 // Ignore the token if none is expected or it belongs to another ring (protocol rules T-1, T-5).
@@ -131,12 +155,13 @@ public final class TokenPassing {
             return;
         }
         if (!SequenceNumber.precedes(tokenSeq, OrfToken.tokenSeq(received, at))) { // duplicate (protocol rule T-5)
-            if (!hold.isHeldHere()) {
+            if (!hold.isHeldHere() && !parked.isActive()) {
                 heartbeat.tokenReceived();
             }
             return;
         }
         context.statistics.tokensReceived++;
+        parked.end();
         int length = OrfToken.length(OrfToken.rtrEntries(received, at));
         ByteBuffer token = context.lastToken.begin(received, at, length);
         hold.tokenReceived(OrfToken.seq(token, 0));
@@ -153,6 +178,7 @@ public final class TokenPassing {
         context.statistics.tokenTimes.received(nowNanos, waiting);
         pace.received(nowNanos);
         timers.retransmission().tokenReceived(nowNanos);
+        parking.tokenReceived(received, at, receivedLength, nowNanos);
         int allowed = flowControl.allowed(token, waiting);
         int retransmitted = retransmitList.serve(token, window, allowed); // retransmit (protocol rule T-8)
         retransmitList.request(token, window); // request the messages that this node lacks (protocol rule T-9)
@@ -173,8 +199,26 @@ public final class TokenPassing {
         if (sent > 0 || (isRepairing && context.settings.cancelTokenHoldOnRetransmit())) {
             hold.end();
         }
+        boolean isComplete = !recovering && !isRepairing && window.aru() == OrfToken.seq(token, 0);
+        parkIfPossible(token, isComplete, sent > 0, nowNanos);
         isResumable = hold.isHeldHere() && !recovering && retransmitted == 0;
         pass(token, recovering, nowNanos);
+    }
+
+    /** Decides whether the token stays at this member after the visit (protocol rules Y-3, Y-10). */
+    private void parkIfPossible(ByteBuffer token, boolean isComplete, boolean hasSent, long nowNanos) {
+        boolean hasBacklog = sendQueues.isTokenWanted();
+        if (parking.visited(isComplete, hasSent, hasBacklog, nowNanos)) {
+            parked.park(timers.holdNanos(), flowControl.allowed(token, 0));
+        } else if (!hasSent && !hasBacklog && !hold.isHeld() && parking.mayLinger(nowNanos)) {
+            parked.linger(flowControl.allowed(token, 0));
+        }
+        if (parking.isAgreed()) {
+            hold.suspend();
+            if (parked.isActive() || parking.mayStayAway()) {
+                timers.startMergeUnlessRunning(); // The ring is idle from now on (protocol rule M-1).
+            }
+        }
     }
 
     /**
@@ -185,10 +229,7 @@ public final class TokenPassing {
         tokenSeq = OrfToken.tokenSeq(token, 0);
         OrfToken.tokenSeq(token, 0, tokenSeq + 1);
         boolean install = recovering && recovery.visit(token);
-        context.lastToken.finish(
-                OrfToken.length(OrfToken.rtrEntries(token, 0)),
-                context.nodeId,
-                context.newMembers.next(context.nodeId));
+        finish(token);
         if (install) {
             states.install();
             lastAru = context.start.messageSeq();
@@ -197,7 +238,8 @@ public final class TokenPassing {
             }
         }
         boolean isHeldHere = hold.isHeldHere();
-        if (!isHeldHere) {
+        boolean isParkedHere = parked.isActive();
+        if (!isHeldHere && !isParkedHere) {
             long delayNanos = delayNanos(sendQueues.takeAddedCount());
             if (delayNanos > 0) {
                 delayTimer.start(delayNanos);
@@ -211,9 +253,11 @@ public final class TokenPassing {
         if (!context.running || states.is(RingState.GATHER)) {
             return;
         }
-        timers.tokenSent(hold.isHeld());
+        timers.tokenSent(hold.isHeld() || isParkedHere || parking.mayStayAway());
         if (isHeldHere) {
             timers.startHold();
+        }
+        if (isHeldHere || isParkedHere) {
             heartbeat.cancel();
         } else {
             heartbeat.tokenReceived();
@@ -223,6 +267,10 @@ public final class TokenPassing {
             trim();
         }
         visitEnded.run();
+    }
+
+    private void finish(ByteBuffer token) {
+        context.lastToken.finish(parking.writeTrailer(token), context.nodeId, context.newMembers.next(context.nodeId));
     }
 
     /** Returns how long to delay the token so that more messages share a frame. Usually 0. */
@@ -310,6 +358,10 @@ public final class TokenPassing {
     /** Handles a member's request for the held token. If this node is the representative, it forwards the token. */
     public void holdCancelReceived() {
         hold.tokenRequested();
+        if (parked.isActive()) {
+            releaseParkedOnRequest();
+            return;
+        }
         if (context.isRepresentative() && !states.is(RingState.GATHER)) {
             timers.stopHold();
             delayTimer.cancel();
@@ -323,14 +375,102 @@ public final class TokenPassing {
     }
 
     /**
+     * Handles a member's request for a token that may be parked (protocol rules Y-4, Y-6).
+     *
+     * @param requesterTokenSeq the hop counter with which that member last forwarded the token
+     * @param isRepeated whether the token is overdue at that member
+     */
+    public void requestReceived(int requesterTokenSeq, boolean isRepeated) {
+        if (!states.is(RingState.OPERATIONAL) || !parking.requestReceived(requesterTokenSeq)) {
+            return;
+        }
+        if (parked.isActive()) {
+            releaseParkedOnRequest();
+        } else if (hold.isHeldHere()) { // The agreement has ended since the requester's last visit.
+            holdCancelReceived();
+        } else if (isRepeated && context.lastToken.isSent() && parking.takeFirstRepetition()) {
+            timers.retransmission().tokenMissed();
+        }
+    }
+
+    /**
      * Asks the ring's representative again to forward the token, in case it is holding the token back. The first
      * request may have been lost. A Corosync representative may also have mistaken retransmitted tokens for an idle
      * ring (protocol rule T-18).
      */
     private void tokenRetransmitted() {
-        if (states.is(RingState.OPERATIONAL)
-                && (sendQueues.isTokenWanted() || timers.retransmission().isNextLegacyRepresentative())) {
+        if (!states.is(RingState.OPERATIONAL)) {
+            return;
+        }
+        if (parking.isAgreed()) {
+            parking.repeatRequest();
+        } else if (sendQueues.isTokenWanted() || timers.retransmission().isNextLegacyRepresentative()) {
             hold.repeatRequest();
+        }
+    }
+
+    /**
+     * Sends the queued messages with the parked token. A slow stream of messages keeps the token, because a rotation
+     * costs more than a message. A burst forwards it, so that more messages share each frame (protocol rule Y-9).
+     */
+    private void sendOrReleaseParked() {
+        boolean isBurst = sendQueues.takeAddedCount() >= TokenPacing.MIN_MESSAGES;
+        if (sendParked()
+                && !isBurst
+                && parked.remaining() > 0
+                && !sendQueues.isTokenWanted()
+                && parking.mayDeferConfirmation(context.loop.nanoTime())) {
+            parked.deferConfirmation();
+        } else {
+            parked.requested();
+            forwardParked();
+        }
+        delivery.deliverContiguous(context.ringWindow);
+    }
+
+    private void releaseParkedOnRequest() {
+        parked.requested();
+        releaseParked();
+    }
+
+    private void releaseParked() {
+        sendQueues.takeAddedCount();
+        sendParked();
+        forwardParked();
+        delivery.deliverContiguous(context.ringWindow);
+    }
+
+    /** Sends as many queued messages as the parked token allows, and returns whether there were any (rule Y-5). */
+    private boolean sendParked() {
+        if (context.lastToken.isSent()) {
+            return false; // This node was paused, and the retransmit timer has forwarded the token.
+        }
+        ByteBuffer token = context.lastToken.bytes();
+        sendQueues.inUse().flush();
+        int waiting = sendQueues.inUse().size();
+        int sent = send(token, context.ringWindow, parked.remaining());
+        if (sent > 0) {
+            flowControl.account(token, waiting, parked.addSent(sent));
+            updateAru(token, context.ringWindow);
+            parking.sentWhileParked(context.loop.nanoTime());
+            finish(token);
+        }
+        return sent > 0;
+    }
+
+    /**
+     * Forwards the parked token. The token timeout keeps running from the token's arrival, so that an isolated holder
+     * notices the loss no later than the other members do.
+     */
+    private void forwardParked() {
+        boolean isUrgent = parked.isUrgent();
+        boolean isFirstCopy = !context.lastToken.isSent();
+        parked.end();
+        timers.releaseToken();
+        long nowNanos = context.loop.nanoTime();
+        pace.passed(nowNanos);
+        if (isUrgent && isFirstCopy) {
+            timers.retransmission().tokenSent(nowNanos, false);
         }
     }
 
@@ -356,7 +496,7 @@ public final class TokenPassing {
     private void trim() {
         context.pool.trim();
         delivery.trim();
-        if (hold.isHeld()) {
+        if (hold.isHeld() || (parking.isAgreed() && hold.wasIdleVisit())) {
             context.ringWindow.trim();
         }
     }

@@ -106,6 +106,16 @@ final class TokenRetransmission {
         }
     }
 
+    /**
+     * Retransmits the token immediately, because another member misses it. This member may have believed it to be parked
+     * (protocol rule Y-6).
+     */
+    void tokenMissed() {
+        context.statistics.tokenRetransmits++;
+        context.lastToken.send();
+        tokenRequested();
+    }
+
     long rotationNanos() {
         return rotationNanos;
     }

@@ -1,5 +1,6 @@
 package carousel.totem.internal.token;
 
+import carousel.api.knet.Connectivity;
 import carousel.api.log.Priority;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingCounter;
@@ -81,7 +82,12 @@ public final class TokenTimers {
      * rule H-1).
      */
     void startHold() {
-        hold.start(states.failover().holdNanos(retransmission.rotationNanos()));
+        hold.start(holdNanos());
+    }
+
+    /** Returns how long a member may hold or park the token before the others would consider it late. */
+    long holdNanos() {
+        return states.failover().holdNanos(retransmission.rotationNanos());
     }
 
     void stopHold() {
@@ -89,9 +95,20 @@ public final class TokenTimers {
     }
 
     void startMergeUnlessRunning() {
-        if (!merge.isRunning()) {
+        if (context.isRepresentative() && !merge.isRunning() && mayOtherRingsExist()) {
             context.start(merge, context.settings.mergeMillis());
         }
+    }
+
+    /**
+     * Returns false if a merge detect would reach only members. The link layer sends to the configured nodes, whereas IP
+     * multicast can also reach others (protocol rule M-4).
+     */
+    private boolean mayOtherRingsExist() {
+        return !context.isParkingEnabled
+                || context.configuredNodes.isEmpty()
+                || !context.newMembers.containsAll(context.configuredNodes)
+                || context.network.connectivity().equals(Connectivity.NONE);
     }
 
     void cancelMerge() {

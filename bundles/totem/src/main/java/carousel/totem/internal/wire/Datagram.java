@@ -32,12 +32,16 @@ public final class Datagram {
             return "datagram of " + length + " bytes that " + verdict.text();
         }
         return switch (Header.type(buffer, at)) {
-            case ORF_TOKEN -> OrfToken.describe(buffer, at);
+            case ORF_TOKEN ->
+                OrfToken.describe(buffer, at)
+                        + (ParkingTrailer.isPresent(buffer, at, length) ? ParkingTrailer.describe(buffer, at) : "");
             case MCAST -> Mcast.describe(buffer, at, length);
             case MERGE_DETECT -> MergeDetect.describe(buffer, at);
             case JOIN -> Join.describe(buffer, at);
             case COMMIT_TOKEN -> CommitToken.describe(buffer, at);
-            case HOLD_CANCEL -> HoldCancel.describe(buffer, at);
+            case HOLD_CANCEL ->
+                HoldCancel.describe(buffer, at)
+                        + (TokenRequest.isPresent(buffer, at, length) ? TokenRequest.describe(buffer, at) : "");
         };
     }
 }

@@ -1,0 +1,96 @@
+package carousel.totem.internal.token;
+
+import carousel.totem.internal.wire.ParkingTrailer;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Observes which member sends after this one, and how soon, to decide where the token should wait (protocol rules
+ * Y-7 to Y-10). The decisions affect only latency and CPU time.
+ */
+final class SenderPattern {
+    /** The token keeps rotating for this long after a message while the next sender is unpredictable. */
+    static final long SPIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** One member's consecutive messages are a stream if they are at most this far apart. */
+    static final long STREAM_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** A member counts as the only sender when the others have sent nothing for this long. */
+    private static final long SOLE_SENDER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A wrong prediction weighs twice as much as a right one, so the token spins if more than a third are wrong. */
+    private static final int MISS_WEIGHT = 2;
+
+    private static final int SPIN_CONTENTION = 4;
+    private static final int MAX_CONTENTION = 8;
+
+    private final int nodeId;
+
+    /** The member that sent next after this member's previous message. It can be this member itself. */
+    private int lastFollower;
+
+    private int expectedFollower;
+    private int contention;
+    private boolean isLastSender;
+    private boolean isStream;
+    private long ownMessageNanos;
+    private long otherMessageNanos;
+
+    SenderPattern(int nodeId) {
+        this.nodeId = nodeId;
+        lastFollower = nodeId;
+        expectedFollower = nodeId;
+    }
+
+    /** Forgets the pattern, because the members have changed. */
+    void reset(long nowNanos) {
+        lastFollower = nodeId;
+        expectedFollower = nodeId;
+        contention = 0;
+        isLastSender = false;
+        isStream = false;
+        ownMessageNanos = nowNanos;
+        otherMessageNanos = nowNanos;
+    }
+
+    /** Records that a member, possibly this one, has sent a message. */
+    void sent(int sender, long nowNanos) {
+        if (isLastSender) {
+            boolean isMiss = sender != expectedFollower && isWithin(SPIN_NANOS, ownMessageNanos, nowNanos);
+            contention = isMiss ? Math.min(contention + MISS_WEIGHT, MAX_CONTENTION) : Math.max(contention - 1, 0);
+            expectedFollower = sender == lastFollower ? sender : nodeId;
+            lastFollower = sender;
+        }
+        isStream = sender == nodeId && isLastSender && isWithin(STREAM_NANOS, ownMessageNanos, nowNanos);
+        isLastSender = sender == nodeId;
+        if (isLastSender) {
+            ownMessageNanos = nowNanos;
+        } else {
+            otherMessageNanos = nowNanos;
+        }
+    }
+
+    /** Returns where the token should wait after this member's message, or {@link ParkingTrailer#NO_HOLDER}. */
+    int nextHolder() {
+        return contention >= SPIN_CONTENTION ? ParkingTrailer.NO_HOLDER : expectedFollower;
+    }
+
+    /** Returns whether any member has sent a message within {@link #SPIN_NANOS}. */
+    boolean isBusy(long nowNanos) {
+        return isWithin(SPIN_NANOS, isLastSender ? ownMessageNanos : otherMessageNanos, nowNanos);
+    }
+
+    /** Returns whether the ring's last two messages were this member's, and another one is likely to follow soon. */
+    boolean isStreaming(long nowNanos) {
+        return isStream && isWithin(STREAM_NANOS, ownMessageNanos, nowNanos);
+    }
+
+    boolean isSoleSender(long nowNanos) {
+        return !isWithin(SOLE_SENDER_NANOS, otherMessageNanos, nowNanos);
+    }
+
+    /** Returns whether an event is at most {@code limitNanos} old. A clock that has stepped back makes it old. */
+    static boolean isWithin(long limitNanos, long eventNanos, long nowNanos) {
+        long ageNanos = nowNanos - eventNanos;
+        return ageNanos >= 0 && ageNanos <= limitNanos;
+    }
+}
