@@ -57,6 +57,7 @@ public final class SimulatedNode implements TotemListener {
     private @Nullable Totem totem;
     private @Nullable NodeLinks links;
     private boolean poweredOff;
+    private boolean parksToken;
     private SimulatedLoop loop;
     private NodeLog log;
     private RingId ring = RingId.NONE;
@@ -131,6 +132,7 @@ public final class SimulatedNode implements TotemListener {
         }
         Totem made = factory.open(settings, loop, new NodeNetwork(simulation, this, null), new Disk(), this);
         totem = made;
+        made.setTokenParking(parksToken);
         loop.execute(made::start);
     }
 
@@ -140,6 +142,7 @@ public final class SimulatedNode implements TotemListener {
         Totem made = factory.open(settings, loop, new NodeNetwork(simulation, this, opened.knet), new Disk(), this);
         links = opened;
         totem = made;
+        made.setTokenParking(parksToken);
         loop.execute(() -> opened.open(made, settings.tokenMillis()));
         loop.at(time.nowNanos() + START_DELAY_NANOS, made::start);
     }
@@ -183,6 +186,14 @@ public final class SimulatedNode implements TotemListener {
         NodeLinks open = links;
         if (open != null) {
             loop.execute(() -> open.setLinkEnabled(link, enabled));
+        }
+    }
+
+    /** Enables or disables token parking, now and for later starts. It is disabled at first. */
+    public void setTokenParking(boolean enabled) {
+        parksToken = enabled;
+        if (totem != null) {
+            totem.setTokenParking(enabled);
         }
     }
 

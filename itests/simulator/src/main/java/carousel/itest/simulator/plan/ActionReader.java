@@ -41,12 +41,12 @@ final class ActionReader {
             case "when" -> new PathActions.When(words.node(), state(words), read(words));
             case "cut" -> cut(words);
             case "heal" -> new Action.Heal();
-            case "mend" -> new Action.RestoreLinks();
+            case "restore", "mend" -> new Action.RestoreLinks();
             case "loss" -> loss(words);
             case "duplicate" -> new Action.Duplicate(words.share(), copies(words));
             case "reorder" -> new Action.Reorder(words.share(), words.millisRangeInNanos("a time")[1]);
             case "delay" -> delay(words);
-            case "tell" -> new Action.LogNote(words.rest());
+            case "note", "tell" -> new Action.LogNote(words.rest());
             case "corrupt" -> new Action.Corrupt(words.share(), words.takeIf("anywhere"));
             default -> throw new PlanFormatException("unknown action \"" + verb + "\"");
         };

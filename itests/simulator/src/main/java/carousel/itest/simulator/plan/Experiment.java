@@ -45,6 +45,7 @@ public final class Experiment {
     private final Plan plan;
     private final Simulation simulation;
     private final Random random;
+    private final ParkingDriver parking;
     private final Map<String, Integer> actions = new TreeMap<>();
     private final List<PathActions.When> waiting = new ArrayList<>();
     private boolean traffic = true;
@@ -64,6 +65,7 @@ public final class Experiment {
         simulation = new Simulation(seed, factory);
         random = simulation.random;
         plan.nodes().forEach(simulation::add);
+        parking = new ParkingDriver(simulation, plan, seed);
         plan.delay().apply(simulation);
         if (plan.mixedFaults()) {
             simulation.countVotes(counters);
@@ -137,6 +139,7 @@ public final class Experiment {
         faultyMillis = plan.mixedFaults() && plan.linkLayer() == null
                 ? Math.max(plan.durationMillis() / 2, plan.durationMillis() - FAULTLESS_MILLIS)
                 : plan.durationMillis();
+        parking.start();
         startNodes();
         for (SimulatedNode node : simulation.nodes()) {
             scheduleMessage(node);
@@ -219,6 +222,7 @@ public final class Experiment {
         simulation.runMillis(STABLE_MILLIS);
         traffic = false;
         simulation.runUntilOneRing(MAX_DRAIN_MILLIS);
+        parking.checkPromptToken();
         simulation.runMillis(SETTLE_MILLIS); // lets the last messages reach all nodes
     }
 

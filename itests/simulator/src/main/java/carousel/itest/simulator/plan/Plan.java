@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param start the first sequence numbers of each ring
  * @param linkLayer the settings of the link layer, or null to run Totem directly on the network
  * @param probe the probe that measures stalls and latency, or null
+ * @param parking which nodes park the token
  */
 public record Plan(
         List<TotemSettings> nodes,
@@ -36,7 +37,8 @@ public record Plan(
         boolean mixedFaults,
         SequenceStart start,
         @Nullable LinkLayer linkLayer,
-        Probe.@Nullable Settings probe) {
+        Probe.@Nullable Settings probe,
+        Parking parking) {
     private static final int MAX_TOKEN_MILLIS = 600;
     private static final int LARGE_CLUSTER = 32;
     private static final int LARGE_CLUSTER_SEND_JOIN_MILLIS = 80;
@@ -61,8 +63,24 @@ public record Plan(
             case 2 -> new SequenceStart(Integer.MAX_VALUE - 200, Integer.MAX_VALUE - 100);
             default -> SequenceStart.ZERO;
         };
+        Parking parking = switch (random.nextInt(4)) {
+            case 0 -> Parking.NO;
+            case 1 -> Parking.MIXED;
+            default -> Parking.YES;
+        };
         return new Plan(
-                nodes, durationMillis, messagesPerSecond, 1, maxBytes, delay, List.of(), true, start, null, null);
+                nodes,
+                durationMillis,
+                messagesPerSecond,
+                1,
+                maxBytes,
+                delay,
+                List.of(),
+                true,
+                start,
+                null,
+                null,
+                parking);
     }
 
     private static TotemSettings settings(int nodeId, long token, int netMtuBytes, Random random) {
@@ -109,6 +127,7 @@ public record Plan(
                 false,
                 SequenceStart.ZERO,
                 null,
-                null);
+                null,
+                Parking.YES);
     }
 }

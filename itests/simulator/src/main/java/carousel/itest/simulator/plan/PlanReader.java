@@ -174,7 +174,8 @@ public final class PlanReader {
                 mixedFaults,
                 SequenceStart.ZERO,
                 links == 0 ? null : settings.linkLayer(links, daemons, nodes.size()),
-                probe);
+                probe,
+                settings.parking());
     }
 
     private void checkLinks(Action action) throws PlanFormatException {

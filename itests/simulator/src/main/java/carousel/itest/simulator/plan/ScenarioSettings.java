@@ -15,6 +15,7 @@ final class ScenarioSettings {
     private static final long DEFAULT_QUARANTINE_MILLIS = 10_000;
 
     private final Map<String, Long> values = new TreeMap<>();
+    private Parking parking = Parking.YES;
 
     void read(LineScanner words) throws PlanFormatException {
         String name = words.word("a setting");
@@ -38,6 +39,7 @@ final class ScenarioSettings {
                     "miss_count_const",
                     "netmtu" -> values.put(name, words.integer(name, 0, MAX));
             case "cancel_token_hold_on_retransmit" -> values.put(name, words.takeIf("yes") ? 1L : no(words));
+            case "token_parking" -> parking = parking(words);
             default -> throw new PlanFormatException("unknown setting \"" + name + "\"");
         }
         words.end();
@@ -46,6 +48,20 @@ final class ScenarioSettings {
     private static long no(LineScanner words) throws PlanFormatException {
         words.expect("no");
         return 0;
+    }
+
+    private static Parking parking(LineScanner words) throws PlanFormatException {
+        String value = words.word("yes, no or mixed");
+        return switch (value) {
+            case "yes" -> Parking.YES;
+            case "no" -> Parking.NO;
+            case "mixed" -> Parking.MIXED;
+            default -> throw new PlanFormatException("token_parking is \"" + value + "\"; use yes, no or mixed");
+        };
+    }
+
+    Parking parking() {
+        return parking;
     }
 
     void sendJoin(long millis) {

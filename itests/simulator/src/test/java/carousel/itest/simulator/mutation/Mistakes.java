@@ -144,10 +144,17 @@ final class Mistakes {
                     "context.waitingForTransition = true;",
                     ""),
             Mutation.of(
-                    "a missing message is never requested",
-                    "RetransmitList",
-                    "if (!window.contains(seq)",
-                    "if (false"));
+                    "a missing message is never requested", "RetransmitList", "if (!window.contains(seq)", "if (false"),
+            Mutation.of(
+                    "the token is parked before all members know its holder",
+                    "TokenParking",
+                    "boolean areOthersQuiet = quiet >= size - 1;",
+                    "boolean areOthersQuiet = true;"),
+            Mutation.of(
+                    "a request that overtakes the token is forgotten",
+                    "TokenParking",
+                    "areOthersQuiet && !isWantedElsewhere;",
+                    "areOthersQuiet;"));
 
     static final Mutation EARLY_EVICTION = Mutation.of(
             "a member is evicted after half the token timeout",
