@@ -67,6 +67,11 @@ public record FailoverTiming(long tokenNanos, long evictionNanos) {
         return tokenNanos / 6;
     }
 
+    /** Returns how long after a pause a node is not trusted to judge the paths of other nodes (9 s). */
+    long pauseMemoryNanos() {
+        return 3 * tokenNanos;
+    }
+
     /** Returns how long a node's failure is remembered when deciding whether to quarantine that node (2 minutes). */
     long memoryNanos() {
         return 40 * tokenNanos;

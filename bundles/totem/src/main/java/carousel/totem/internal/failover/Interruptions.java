@@ -53,10 +53,9 @@ final class Interruptions {
         return seriesByNodeId.containsKey(nodeId);
     }
 
-    /** Returns whether the path was interrupted again before it had recovered, which a single outage cannot explain. */
-    boolean isRepeated(int nodeId) {
-        Series series = seriesByNodeId.get(nodeId);
-        return series != null && series.count > 1;
+    /** Returns whether a path was interrupted again before it had recovered, which a single outage cannot explain. */
+    boolean isAnyRepeated() {
+        return seriesByNodeId.values().stream().anyMatch(series -> series.count > 1);
     }
 
     void clear() {

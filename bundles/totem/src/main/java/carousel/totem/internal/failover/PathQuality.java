@@ -1,8 +1,10 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.knet.NodeReport;
 import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Detects that this node's network paths are bad enough to slow the ring, but not bad enough to get it evicted
@@ -43,7 +45,7 @@ final class PathQuality {
     void update(long elapsedNanos) {
         boolean wasPaused = peers.links().sinceOwnPauseNanos() < peers.timing().responsiveNanos();
         interruptions.update();
-        boolean isBlocked = peers.isMessageStuck() || peers.isMajority(peers.select(interruptions::isRepeated));
+        boolean isBlocked = peers.isMessageStuck() || interruptions.isAnyRepeated();
         isBadNow = !wasPaused && peers.isMajority(peers.select(this::isBad));
         long changeNanos =
                 isBadNow ? elapsedNanos * (isBlocked ? BLOCKED_WEIGHT : 1) : -elapsedNanos / RECOVERY_DIVISOR;
@@ -107,7 +109,7 @@ final class PathQuality {
      */
     boolean isDegraded() {
         return badNanos > 0
-                || peers.links().sinceOwnPauseNanos() < 3 * peers.timing().tokenNanos()
+                || peers.links().sinceOwnPauseNanos() < peers.timing().pauseMemoryNanos()
                 || peers.isMajorityWithSelf(peers.select(id -> peers.isReachable(id) && peers.hadPlannedOutage(id)));
     }
 
@@ -116,21 +118,39 @@ final class PathQuality {
         if (blamedNanos < limitNanos()) {
             return false;
         }
-        return peers.isMajority(
-                peers.select(id -> mayBeFine(id) && (peers.isLegacy(id) ? peers.isSlow(id) : confirmsMajority(id))));
+        NodeSet paused = recentlyPaused();
+        return peers.isMajority(peers.select(id -> mayBeFine(id)
+                && !paused.contains(id)
+                && (peers.isLegacy(id) ? peers.isSlow(id) : confirmsMajority(id))));
+    }
+
+    /**
+     * Returns the nodes whose link layer reports a recent pause. Their notes are not enough, because the first report
+     * after a pause still carries the note from before it.
+     */
+    private NodeSet recentlyPaused() {
+        NodeSet paused = new NodeSet();
+        for (NodeReport report : peers.links().view().reports()) {
+            if (report.pauseCount() > 0
+                    && TimeUnit.MILLISECONDS.toNanos(report.lastPauseAgeMillis())
+                            < peers.timing().pauseMemoryNanos()) {
+                paused.add(report.nodeId());
+            }
+        }
+        return paused;
     }
 
     /**
      * Returns whether a peer reports that its ring has a majority. A report counts only if it was sent well after this
-     * node's paths went bad, because the fault may affect the whole cluster.
+     * node's paths went bad, because the fault may affect the whole cluster. The peer need not respond to probes: under
+     * extreme loss, reports still arrive when hardly any round trip succeeds.
      */
     private boolean confirmsMajority(int nodeId) {
         long maxAgeNanos = context.loop.nanoTime()
                 - blamedSinceNanos
                 - peers.timing().responsiveNanos()
                 - peers.links().roundTripNanos(nodeId);
-        return peers.isReachable(nodeId)
-                && peers.links().noteAgeNanos(nodeId) < maxAgeNanos
+        return peers.links().noteAgeNanos(nodeId) < maxAgeNanos
                 && peers.note(nodeId).hasMajority();
     }
 
