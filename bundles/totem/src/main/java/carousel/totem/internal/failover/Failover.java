@@ -11,7 +11,6 @@ import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.RingStates;
 import carousel.totem.internal.membership.GatherReason;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -294,9 +293,8 @@ public final class Failover {
                 quarantine.holdDown().remainingSeconds(),
                 quarantinedPeers.releases(),
                 legacyQuarantine.accusations());
-        ByteBuffer bytes = note.encode();
-        if (!bytes.equals(published.encode())) {
-            peers.links().publish(bytes);
+        if (!note.equals(published)) {
+            peers.links().publish(note.encode());
         }
         published = note;
     }

@@ -50,6 +50,9 @@ final class PathQuality {
         long changeNanos =
                 isBadNow ? elapsedNanos * (isBlocked ? BLOCKED_WEIGHT : 1) : -elapsedNanos / RECOVERY_DIVISOR;
         badNanos = bounded(badNanos + changeNanos);
+        if (!isBadNow && blamedNanos == 0) {
+            return; // Nothing can be blamed on this node, so the peers' notes need not be read.
+        }
         areOthersDegraded = !peers.select(id -> peers.isReachable(id)
                         && (peers.note(id).isDegraded() || peers.note(id).quarantine() == Reason.SLOW))
                 .isEmpty();
