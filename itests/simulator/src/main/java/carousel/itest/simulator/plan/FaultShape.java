@@ -32,6 +32,10 @@ public enum FaultShape {
     PAUSE(3000, RingChanges.NONE),
     STUTTER(3000, RingChanges.NONE),
     LONG_PAUSE(4500, RingChanges.ANY),
+    // The ring is as slow as its nodes, so the only requirement is that no node is evicted (property W-1).
+    BUSY_NODE(0, RingChanges.NO_EVICTION),
+    BUSY_MOST(0, RingChanges.NO_EVICTION),
+    BUSY_ALL(0, RingChanges.NO_EVICTION),
     UNPLUG(2000, RingChanges.NONE),
     DISABLE(200, RingChanges.NONE),
     LOSS1(2000, RingChanges.NONE),
@@ -43,6 +47,7 @@ public enum FaultShape {
     private enum RingChanges {
         NONE,
         ONE,
+        NO_EVICTION,
         ANY
     }
 
@@ -84,23 +89,23 @@ public enum FaultShape {
         boolean isFast = comparesLatency()
                 ? result.p99Millis() <= MAX_LATENCY_RATIO * corosyncP99Millis
                 : result.longestGapMillis() <= maxGapMillis && result.stalledShare() <= MAX_STALLED_SHARE;
-        return isFast
-                && switch (ringChanges) {
-                    case NONE -> result.ringChanges() == 0;
-                    case ONE -> result.ringChanges() == 1;
-                    case ANY -> true;
-                };
+        return switch (ringChanges) {
+            case NONE -> isFast && result.ringChanges() == 0;
+            case ONE -> isFast && result.ringChanges() == 1;
+            case NO_EVICTION -> true; // An eviction would have ended the run with a violation.
+            case ANY -> isFast;
+        };
     }
 
     /** Describes the requirement. */
     public String requirement() {
         String time = comparesLatency() ? "0.1 of Corosync's p99" : maxGapMillis / 1e3 + " s";
-        return time
-                + switch (ringChanges) {
-                    case NONE -> ", no change";
-                    case ONE -> ", 1 change";
-                    case ANY -> ", 20 %";
-                };
+        return switch (ringChanges) {
+            case NONE -> time + ", no change";
+            case ONE -> time + ", 1 change";
+            case NO_EVICTION -> "no eviction";
+            case ANY -> time + ", 20 %";
+        };
     }
 
     /** Returns the name on the command line. */

@@ -17,6 +17,12 @@ public final class ShapeWriter {
 
     private static final long STANDARD_TOKEN_MILLIS = 3000;
 
+    /** An overloaded node runs at least this long, so that the checker sees the gap between two pauses. */
+    private static final long MIN_RUN_MILLIS = 25;
+
+    /** The pauses of an overloaded node are at least this much shorter than the token timeout, so that W-1 applies. */
+    private static final long MARGIN_MILLIS = 350;
+
     private final List<String> lines = new ArrayList<>();
     private final Random random;
     private final int nodeCount;
@@ -140,6 +146,9 @@ public final class ShapeWriter {
             case PAUSE -> at(from, "pause " + victim + " " + vary(2500, tokenMillis / 4, tokenMillis) + " ms");
             case STUTTER -> stutter(varies ? nodes : List.of(victim), from, to);
             case LONG_PAUSE -> at(from, "pause " + victim + " " + vary(10_000, tokenMillis, 4 * tokenMillis) + " ms");
+            case BUSY_NODE -> overload(victim, from, to);
+            case BUSY_MOST -> nodes.stream().filter(node -> node != witness).forEach(node -> overload(node, from, to));
+            case BUSY_ALL -> nodes.forEach(node -> overload(node, from, to));
             case UNPLUG -> at(from, "unplug " + victim + " link 0");
             case DISABLE -> {
                 at(from, "disable " + victim + " link 0");
@@ -167,6 +176,19 @@ public final class ShapeWriter {
                 at(time, "pause " + victim + " " + millis + " ms");
                 time += millis;
             }
+        }
+    }
+
+    /**
+     * Lets a node compete for its CPU. It runs for short periods, and in between is paused.
+     * Most of these delays are short, and none reaches the token timeout.
+     */
+    private void overload(int node, long from, long to) {
+        long meanMillis = vary(tokenMillis / 8, tokenMillis / 30, tokenMillis / 3);
+        for (long time = from; time < to; time += random.nextLong(MIN_RUN_MILLIS, tokenMillis / 10)) {
+            long millis = Math.min(1 + (long) (random.nextExponential() * meanMillis), tokenMillis - MARGIN_MILLIS);
+            at(time, "pause " + node + " " + millis + " ms");
+            time += millis;
         }
     }
 
