@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,24 @@ public final class ChildProcesses {
         ProcessBuilder builder = new ProcessBuilder(withSignalReset(command));
         restoreEnvironment(builder.environment());
         return builder;
+    }
+
+    /**
+     * Waits for a process to exit. Kills it and its descendants on a timeout or an interrupt.
+     *
+     * @return true if the process exited by itself within the timeout
+     */
+    public static boolean waitOrKill(Process process, long timeoutMillis) throws InterruptedException {
+        try {
+            return process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS);
+        } finally {
+            if (process.isAlive()) {
+                // List the descendants first, because they get a new parent when the process dies.
+                List<ProcessHandle> descendants = process.descendants().toList();
+                process.destroyForcibly();
+                descendants.forEach(ProcessHandle::destroyForcibly);
+            }
+        }
     }
 
     /** Returns whether this system's {@code env} can reset signals. BusyBox and old versions of coreutils cannot. */

@@ -1,4 +1,4 @@
-/** Starts programs for the node's bundles without passing on the state of the node's own process. */
+/** Starts threads and programs for the node's bundles. */
 @Export
 @NullMarked
 @Version("1.0.0")
