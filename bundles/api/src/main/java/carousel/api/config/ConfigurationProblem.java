@@ -15,7 +15,7 @@ public record ConfigurationProblem(String file, int line, String text, String pr
         implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    /** The log subsystem that reports a problem. */
+    /** The subsystem, such as {@code [MAIN  ]}, under which the node's log shows a problem. */
     public enum Speaker {
         /** The configuration reader. It logs with priority error. */
         MAIN,
@@ -28,6 +28,22 @@ public record ConfigurationProblem(String file, int line, String text, String pr
     /** Creates a problem that {@link Speaker#MAIN} reports. */
     public ConfigurationProblem(String file, int line, String text, String prefix) {
         this(file, line, text, prefix, Speaker.MAIN);
+    }
+
+    /** Returns the log subsystem that reports the problem.  */
+    public Speaker subsystem() {
+        return speaker;
+    }
+
+    /**
+     * Returns the log subsystem that reports the problem.
+     *
+     * @deprecated Use {@link #subsystem}.
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public Speaker speaker() {
+        return speaker;
     }
 
     /** Returns Corosync's format: {@code parser error: FILE:LINE: TEXT}, or the prefix followed by the text. */

@@ -1,6 +1,9 @@
 package carousel.api.knet;
 
-/** The reason why the link manager dropped a packet or message. The load balancer has its own {@code DropReason}. */
+/**
+ * The reason why the link manager (knet) dropped a packet or message between cluster nodes. For the packets that the
+ * load balancer drops, see the unrelated {@link carousel.api.maglev.DropReason}.
+ */
 public enum DropReason {
     /**
      * The packet has a different key or crypto configuration, was modified, or is unencrypted. Includes failed TLS

@@ -2,7 +2,10 @@ package carousel.api.maglev;
 
 import java.util.Locale;
 
-/** The reason why the load balancer dropped a packet. It is unrelated to the link layer's enum of the same name. */
+/**
+ * The reason why the load balancer dropped a client's packet. For packets between cluster nodes, see the unrelated
+ * {@link carousel.api.knet.DropReason}.
+ */
 public enum DropReason {
     /** The IP header is incomplete. */
     SHORT,

@@ -48,8 +48,8 @@ public final class ProcessExit {
     }
 
     private static void log(ConfigurationProblem problem) {
-        Logger log = LoggerFactory.getLogger(problem.speaker().name());
-        switch (problem.speaker()) {
+        Logger log = LoggerFactory.getLogger(problem.subsystem().name());
+        switch (problem.subsystem()) {
             case MAIN, SERV -> log.error("{}", problem);
             case QUORUM -> log.error(Priority.CRIT, "{}", problem);
         }
