@@ -25,12 +25,7 @@ public enum Colour {
         return colours ? ESCAPE + parameters + "m" + text + PLAIN : text;
     }
 
-    /**
-     * A coloured table cell.
-     *
-     * @param text the content
-     * @param colour the colour
-     */
+    /** A coloured table cell. */
     public record Cell(String text, Colour colour) {
         @Override
         public String toString() {

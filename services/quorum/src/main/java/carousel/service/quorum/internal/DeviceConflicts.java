@@ -44,11 +44,7 @@ final class DeviceConflicts {
         return deviceRegistered;
     }
 
-    /**
-     * Checks the device against all settings except {@code two_node}.
-     *
-     * @param breaksTies whether the tie breaker is enabled
-     */
+    /** Checks the device against all settings except {@code two_node}, and against the tie breaker if it is on. */
     void check(StartRules start, boolean breaksTies) {
         if (device == null) {
             return;

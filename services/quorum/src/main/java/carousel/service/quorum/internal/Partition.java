@@ -16,11 +16,7 @@ final class Partition {
     private int lowestOfQuorate = NONE;
     private int highestOfQuorate = NONE;
 
-    /**
-     * Records a new ring.
-     *
-     * @return the members of the previous ring that have left
-     */
+    /** Records a new ring, and returns the members of the previous ring that have left. */
     Set<Integer> formed(List<Integer> newMembers) {
         previous = members;
         members = new TreeSet<>(newMembers);

@@ -15,12 +15,13 @@ import carousel.api.quorum.VotequorumInfo;
 import carousel.api.quorum.VotequorumListener;
 import carousel.api.service.ClusterService;
 import carousel.api.service.LoopCalls;
+import carousel.text.listeners.OrderedListeners;
 import carousel.text.log.Futures;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -53,7 +54,8 @@ public final class QuorumComponent implements Quorum, Votequorum {
 
     private final QuorumService quorum = new QuorumService(ForkJoinPool.commonPool());
     private final VotequorumKeys keys = new VotequorumKeys();
-    private final Listeners<VotequorumListener> voteListeners = new Listeners<>(ForkJoinPool.commonPool());
+    private final OrderedListeners<VotequorumListener> voteListeners =
+            new OrderedListeners<>(ForkJoinPool.commonPool(), LoggerFactory.getLogger("QUORUM"));
     private final LoopCalls loopCalls = new LoopCalls(ForkJoinPool.commonPool(), VotequorumCalls.NOT_RUNNING);
     private final VotequorumService votequorum = new VotequorumService(
             loopCalls,
@@ -63,8 +65,7 @@ public final class QuorumComponent implements Quorum, Votequorum {
             node -> new TrackingFile(node.control().stateDirectory(), TrackingFile::runOnNewThread));
     private final VotequorumCalls calls = new VotequorumCalls(loopCalls, votequorum, voteListeners);
 
-    /** Guarded by itself. */
-    private final Map<Icmap, CmapTrack> cancelKeys = new HashMap<>();
+    private final Map<Icmap, CmapTrack> cancelKeys = new ConcurrentHashMap<>();
 
     private final List<ServiceRegistration<ClusterService>> registrations;
 
@@ -104,17 +105,12 @@ public final class QuorumComponent implements Quorum, Votequorum {
                 Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.MODIFY),
                 ForkJoinPool.commonPool(),
                 event -> cancelKeySet(map, event));
-        synchronized (cancelKeys) {
-            cancelKeys.put(map, track);
-        }
+        cancelKeys.put(map, track);
     }
 
     void unbindIcmap(Icmap map) {
         keys.unbind(map);
-        CmapTrack track;
-        synchronized (cancelKeys) {
-            track = cancelKeys.remove(map);
-        }
+        CmapTrack track = cancelKeys.remove(map);
         if (track != null) {
             track.close();
         }

@@ -2,6 +2,7 @@ package carousel.service.quorum.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.QuorumDevice;
 import carousel.api.service.LoopCalls;
@@ -51,15 +52,11 @@ final class QuorumDeviceState {
     /** Whether the device has voted since the ring was formed. */
     private boolean polledForRing;
 
-    QuorumDeviceState(Cluster cluster, VoteCount count, LoopTimerFactory timers, LoopCalls calls) {
+    QuorumDeviceState(Cluster cluster, VoteCount count, EventLoop loop, LoopCalls calls) {
         this.cluster = cluster;
         this.count = count;
         this.calls = calls;
-        pollTimeout = timers.newTimer(this::pollTimedOut);
-    }
-
-    interface LoopTimerFactory {
-        LoopTimer newTimer(Runnable task);
+        pollTimeout = loop.newTimer(this::pollTimedOut);
     }
 
     String name() {

@@ -5,11 +5,13 @@ import carousel.api.log.Priority;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
+import carousel.api.service.AbstractClusterService;
 import carousel.api.service.GroupService;
 import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
+import carousel.text.listeners.OrderedListeners;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -22,12 +24,12 @@ import org.slf4j.LoggerFactory;
  * Service 3: notifies applications of membership and quorum changes. The quorum provider makes the decision; without a
  * provider every partition is quorate (services reference 3). The only messages sent are those of {@link Ykd}.
  */
-final class QuorumService implements GroupService {
+final class QuorumService extends AbstractClusterService implements GroupService {
     private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
     private static final int SERVICE_ID = 3;
 
     /** Also guards changes of {@link #state} and {@link #membership}, so that a new listener misses no change. */
-    private final Listeners<QuorumListener> listeners;
+    private final OrderedListeners<QuorumListener> listeners;
 
     private volatile QuorumState state = QuorumState.UNDECIDED;
     private MembershipChange membership = new MembershipChange(RingId.NONE, List.of(), List.of(), List.of());
@@ -38,7 +40,8 @@ final class QuorumService implements GroupService {
     private @Nullable Ykd ykd;
 
     QuorumService(Executor threads) {
-        listeners = new Listeners<>(threads);
+        super(SERVICE_ID, "quorum", "corosync cluster quorum service v0.1");
+        listeners = new OrderedListeners<>(threads, LOG);
     }
 
     // ---- from any thread
@@ -94,21 +97,6 @@ final class QuorumService implements GroupService {
     }
 
     @Override
-    public int id() {
-        return SERVICE_ID;
-    }
-
-    @Override
-    public String name() {
-        return "quorum";
-    }
-
-    @Override
-    public String description() {
-        return "corosync cluster quorum service v0.1";
-    }
-
-    @Override
     public MessageGroup group() {
         return MessageGroup.YKD;
     }
@@ -132,9 +120,7 @@ final class QuorumService implements GroupService {
                 context.control().configuration().quorum().provider();
         provided = provider != QuorumConfiguration.Provider.NONE;
         Sender sender = group;
-        ykd = provider == QuorumConfiguration.Provider.YKD && sender != null
-                ? new Ykd(sender::multicast, this::decided)
-                : null;
+        ykd = provider == QuorumConfiguration.Provider.YKD && sender != null ? new Ykd(sender, this::decided) : null;
         if (provided) {
             LOG.info(
                     Priority.NOTICE,

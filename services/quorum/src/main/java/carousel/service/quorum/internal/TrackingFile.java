@@ -1,5 +1,6 @@
 package carousel.service.quorum.internal;
 
+import carousel.api.process.DaemonThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -32,9 +33,7 @@ final class TrackingFile {
 
     /** Runs a write on its own thread. In the common pool, a stalled disk would delay the quorum listeners. */
     static void runOnNewThread(Runnable write) {
-        Thread thread = new Thread(write, "carousel-ev-tracking");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("carousel-ev-tracking", write);
     }
 
     /** Returns the stored number, or 0 if the file is missing or unusable. */

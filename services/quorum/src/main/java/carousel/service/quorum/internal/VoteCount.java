@@ -4,7 +4,6 @@ import carousel.api.config.QuorumConfiguration.TieBreakerNode;
 import carousel.api.log.Priority;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.totem.RingId;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -118,11 +117,7 @@ final class VoteCount {
 
     // ---- events
 
-    /**
-     * Records a new ring.
-     *
-     * @return whether the last man standing timer must be started
-     */
+    /** Records a new ring. Returns whether the last man standing timer must be started. */
     boolean ringFormed(List<Integer> members, RingId newRing) {
         ring = newRing;
         if (members.size() > 1) {
@@ -161,7 +156,7 @@ final class VoteCount {
         voter.flags = flags;
         if (!voter.has(VoterFlags.EXTRA_INFORMATION)) {
             // otherwise the old information would reappear when the node sets the flag again
-            voter.clearExtraInformation();
+            voter.setExtraInformation(new byte[0]);
         }
         boolean isLeaving = voter.has(VoterFlags.LEAVING);
         voter.state = isLeaving ? NodeVotes.State.LEAVING : NodeVotes.State.MEMBER;
@@ -430,9 +425,7 @@ final class VoteCount {
     }
 
     List<NodeVotes> snapshot() {
-        List<NodeVotes> nodes = new ArrayList<>();
-        voters.values().forEach(voter -> nodes.add(voter.snapshot()));
-        return nodes;
+        return voters.values().stream().map(Voter::snapshot).toList();
     }
 
     VoteRules rules() {

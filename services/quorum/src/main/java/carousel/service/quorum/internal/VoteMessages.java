@@ -34,13 +34,9 @@ final class VoteMessages {
 
     static final int MAX_EXTRA_BYTES = 4096;
 
-    /** The {@link #param} that sets the expected votes. */
+    // The values of param in a reconfigure message.
     static final int PARAM_EXPECTED_VOTES = 1;
-
-    /** The {@link #param} that sets the votes of a node. */
     static final int PARAM_NODE_VOTES = 2;
-
-    /** The {@link #param} that ends {@code wait_for_all}. */
     static final int PARAM_CANCEL_WAIT_FOR_ALL = 3;
 
     private static final int NODEID_OFFSET = 16;

@@ -9,6 +9,7 @@ import carousel.api.quorum.VotequorumInfo.Flag;
 import carousel.api.quorum.VotequorumListener;
 import carousel.api.service.LoopCalls;
 import carousel.api.totem.RingId;
+import carousel.text.listeners.OrderedListeners;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
@@ -34,9 +35,9 @@ final class VotequorumCalls implements QuorumDevice {
 
     private final LoopCalls calls;
     private final VotequorumService service;
-    private final Listeners<VotequorumListener> listeners;
+    private final OrderedListeners<VotequorumListener> listeners;
 
-    VotequorumCalls(LoopCalls calls, VotequorumService service, Listeners<VotequorumListener> listeners) {
+    VotequorumCalls(LoopCalls calls, VotequorumService service, OrderedListeners<VotequorumListener> listeners) {
         this.calls = calls;
         this.service = service;
         this.listeners = listeners;
@@ -68,12 +69,8 @@ final class VotequorumCalls implements QuorumDevice {
     CompletableFuture<VotequorumInfo> info(int nodeId) {
         return query(session -> {
             VoteCount count = session.count();
-            Voter voter = nodeId == 0 ? count.own() : count.voter(nodeId);
-            if (voter == null) {
-                throw new CorosyncException(CorosyncStatus.NOT_EXIST, unknown(nodeId));
-            }
             return new VotequorumInfo(
-                    voter.snapshot(),
+                    voter(count, nodeId).snapshot(),
                     count.highestExpected(),
                     count.totalVotes(),
                     count.quorum(),
@@ -81,6 +78,15 @@ final class VotequorumCalls implements QuorumDevice {
                     count.isDeviceRegistered() ? count.deviceVotes() : 0,
                     session.device().name());
         });
+    }
+
+    /** Returns a known node, or this node for the id 0. */
+    private static Voter voter(VoteCount count, int nodeId) {
+        Voter voter = nodeId == 0 ? count.own() : count.voter(nodeId);
+        if (voter == null) {
+            throw new CorosyncException(CorosyncStatus.NOT_EXIST, unknown(nodeId));
+        }
+        return voter;
     }
 
     private static String unknown(int nodeId) {
@@ -111,13 +117,8 @@ final class VotequorumCalls implements QuorumDevice {
     }
 
     CompletableFuture<byte[]> extraInformation(int nodeId) {
-        return query(session -> {
-            Voter voter = nodeId == 0 ? session.count().own() : session.count().voter(nodeId);
-            if (voter == null) {
-                throw new CorosyncException(CorosyncStatus.NOT_EXIST, unknown(nodeId));
-            }
-            return voter.extraInformation().clone();
-        });
+        return query(
+                session -> voter(session.count(), nodeId).extraInformation().clone());
     }
 
     CompletableFuture<@Nullable Void> setExtraInformation(byte[] information) {
@@ -148,7 +149,8 @@ final class VotequorumCalls implements QuorumDevice {
     CompletableFuture<@Nullable Void> setExpectedVotes(long expectedVotes) {
         return execute(session -> {
             VoteCount count = session.count();
-            if (expectedVotes < 1 || expectedVotes > MAX_VOTES || !count.isValidExpectedVotes(expectedVotes)) {
+            requireRange("expected votes", expectedVotes, 1);
+            if (!count.isValidExpectedVotes(expectedVotes)) {
                 throw new CorosyncException(
                         CorosyncStatus.INVALID_PARAM,
                         "Cannot set the expected votes to " + expectedVotes + ": the value must be at least the "
@@ -165,7 +167,8 @@ final class VotequorumCalls implements QuorumDevice {
             if (nodeId != 0 && count.voter(nodeId) == null) {
                 throw new CorosyncException(CorosyncStatus.NAME_NOT_FOUND, unknown(nodeId));
             }
-            if (votes < 0 || votes > MAX_VOTES || !count.isValidNodeVotes(nodeId, votes)) {
+            requireRange("votes", votes, 0);
+            if (!count.isValidNodeVotes(nodeId, votes)) {
                 throw new CorosyncException(
                         CorosyncStatus.INVALID_PARAM,
                         "Cannot set the votes of node " + Integer.toUnsignedString(nodeId) + " to " + votes
@@ -179,6 +182,15 @@ final class VotequorumCalls implements QuorumDevice {
     CompletableFuture<@Nullable Void> cancelWaitForAll() {
         return execute(session -> send(VoteMessages.reconfigure(
                 VoteMessages.PARAM_CANCEL_WAIT_FOR_ALL, session.count().own().nodeId, 0)));
+    }
+
+    private static void requireRange(String name, long votes, long min) {
+        if (votes < min || votes > MAX_VOTES) {
+            throw new CorosyncException(
+                    CorosyncStatus.INVALID_PARAM,
+                    "Cannot set the " + name + " to " + votes + ": expected a number from " + min + " to " + MAX_VOTES
+                            + ".");
+        }
     }
 
     private void send(ByteBuffer message) {

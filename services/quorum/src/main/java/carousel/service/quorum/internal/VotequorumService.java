@@ -6,15 +6,17 @@ import carousel.api.config.ReloadPlan;
 import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumListener;
-import carousel.api.service.ClusterService;
+import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LoopCalls;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
+import carousel.text.listeners.OrderedListeners;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,18 +25,13 @@ import org.slf4j.LoggerFactory;
  * The votequorum service (id 5): exchanges votes between nodes and reports the results to listeners. Use it on the
  * event loop only. Listeners are called on other threads.
  */
-final class VotequorumService implements ClusterService, VoteCount.Observer, QuorumDeviceState.Cluster {
+final class VotequorumService extends AbstractClusterService implements VoteCount.Observer, QuorumDeviceState.Cluster {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
     private static final String KEYS = "quorum.";
 
     /** Receives the quorum decision. */
     interface Decision {
         void decided(boolean quorate, RingId ring, List<Integer> members);
-    }
-
-    /** Opens the file that stores the highest expected votes. */
-    interface Tracking {
-        TrackingFile open(ServiceContext context);
     }
 
     /** The state of the service while it is attached. */
@@ -46,10 +43,13 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             @Nullable TrackingFile tracking) {}
 
     private final LoopCalls calls;
-    private final Listeners<VotequorumListener> listeners;
+    private final OrderedListeners<VotequorumListener> listeners;
     private final Decision decision;
     private final VotequorumKeys keys;
-    private final Tracking tracking;
+
+    /** Opens the file that stores the highest expected votes. */
+    private final Function<ServiceContext, TrackingFile> tracking;
+
     private final Outbox outbox = new Outbox();
 
     private @Nullable Session session;
@@ -61,10 +61,11 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
 
     VotequorumService(
             LoopCalls calls,
-            Listeners<VotequorumListener> listeners,
+            OrderedListeners<VotequorumListener> listeners,
             Decision decision,
             VotequorumKeys keys,
-            Tracking tracking) {
+            Function<ServiceContext, TrackingFile> tracking) {
+        super(VoteMessages.SERVICE_ID, "votequorum", "corosync vote quorum service v1.0");
         this.calls = calls;
         this.listeners = listeners;
         this.decision = decision;
@@ -85,21 +86,6 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
     // ---- called by the engine
 
     @Override
-    public int id() {
-        return VoteMessages.SERVICE_ID;
-    }
-
-    @Override
-    public String name() {
-        return "votequorum";
-    }
-
-    @Override
-    public String description() {
-        return "corosync vote quorum service v1.0";
-    }
-
-    @Override
     public int functions() {
         return VoteMessages.FUNCTIONS;
     }
@@ -112,9 +98,9 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
     @Override
     public void attach(ServiceContext context) {
         VoteRules rules = VoteRules.of(context.control().configuration().quorum(), context.nodeId(), LOG::warn);
-        TrackingFile file = rules.start().tracking() ? tracking.open(context) : null;
+        TrackingFile file = rules.start().tracking() ? tracking.apply(context) : null;
         VoteCount count = new VoteCount(context.nodeId(), rules, file == null ? 0 : file.load(), this);
-        QuorumDeviceState device = new QuorumDeviceState(this, count, context.loop()::newTimer, calls);
+        QuorumDeviceState device = new QuorumDeviceState(this, count, context.loop(), calls);
         LoopTimer lastManStandingTimer = context.loop().newTimer(count::lastManStandingWindowElapsed);
         session = new Session(context, count, device, lastManStandingTimer, file);
         changed = false;
@@ -341,10 +327,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
      */
     @Override
     public void configurationReread(ReloadPlan change) {
-        reread(change.next().quorum());
-    }
-
-    private void reread(QuorumConfiguration quorum) {
+        QuorumConfiguration quorum = change.next().quorum();
         Session running = session;
         if (running == null) {
             return;
@@ -369,9 +352,8 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
 
     @Override
     public void quorumChanged() {
-        Session running = session;
-        if (running != null && !synchronising) {
-            publishDecision(running);
+        if (session != null && !synchronising) {
+            publishDecision(session);
         }
     }
 
@@ -408,25 +390,22 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
 
     @Override
     public void stateChanged() {
-        Session running = session;
-        if (running != null) {
-            keys.update(running.count);
+        if (session != null) {
+            keys.update(session.count);
         }
     }
 
     @Override
     public void trackingBarrierRaised(long expectedVotes) {
-        Session running = session;
-        if (running != null && running.tracking != null) {
-            running.tracking.store(expectedVotes);
+        if (session != null && session.tracking != null) {
+            session.tracking.store(expectedVotes);
         }
     }
 
     @Override
     public void send(ByteBuffer message) {
-        Session running = session;
-        if (running != null) {
-            outbox.send(running.ring, message);
+        if (session != null) {
+            outbox.send(session.ring, message);
         }
     }
 

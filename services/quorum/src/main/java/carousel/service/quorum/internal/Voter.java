@@ -31,10 +31,6 @@ final class Voter {
         return has(VoterFlags.EXTRA_INFORMATION) ? extraInformation : EMPTY;
     }
 
-    void clearExtraInformation() {
-        setExtraInformation(EMPTY);
-    }
-
     void setExtraInformation(byte[] information) {
         extraInformation = information;
         flags = VoterFlags.with(flags, VoterFlags.EXTRA_INFORMATION, information.length > 0);

@@ -27,7 +27,6 @@ final class VoterFlags {
      */
     static final int EXTRA_INFORMATION = 256;
 
-    /** All device flags. */
     static final int DEVICE = DEVICE_REGISTERED | DEVICE_ALIVE | DEVICE_CASTS_VOTE | DEVICE_MASTER_WINS;
 
     private VoterFlags() {}

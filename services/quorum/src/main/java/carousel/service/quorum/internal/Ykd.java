@@ -1,6 +1,7 @@
 package carousel.service.quorum.internal;
 
 import carousel.api.log.Priority;
+import carousel.api.service.GroupService;
 import carousel.api.totem.RingId;
 import carousel.service.quorum.internal.YkdState.Session;
 import java.nio.ByteBuffer;
@@ -27,18 +28,13 @@ import org.slf4j.LoggerFactory;
 final class Ykd {
     private static final Logger LOG = LoggerFactory.getLogger("YKD");
 
-    /** Sends to the group {@code ykd}. Returns false if the send queue is full. */
-    interface Sender {
-        boolean multicast(ByteBuffer message);
-    }
-
     private enum Step {
         STATES,
         ATTEMPTS,
         DECIDED
     }
 
-    private final Sender sender;
+    private final GroupService.Sender sender;
     private final VotequorumService.Decision decision;
     private final Queue<ByteBuffer> unsent = new ArrayDeque<>();
     private final Map<Integer, YkdState> states = new HashMap<>();
@@ -48,7 +44,7 @@ final class Ykd {
     private RingId ring = RingId.NONE;
     private Set<Integer> members = Set.of();
 
-    Ykd(Sender sender, VotequorumService.Decision decision) {
+    Ykd(GroupService.Sender sender, VotequorumService.Decision decision) {
         this.sender = sender;
         this.decision = decision;
     }

@@ -10,6 +10,7 @@ import carousel.itest.doubles.DirectLoop;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
 import carousel.itest.doubles.ManualLoop;
+import carousel.text.listeners.OrderedListeners;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Nodes that count votes, in rings that carry their messages in one order, on a clock that the test moves. */
 final class VoteCluster {
@@ -240,7 +242,8 @@ final class VoteCluster {
     /** One node; all are on one loop. */
     final class Node extends FakeNode {
         final QuorumService quorum = new QuorumService(Runnable::run);
-        final Listeners<carousel.api.quorum.VotequorumListener> listeners = new Listeners<>(Runnable::run);
+        final OrderedListeners<carousel.api.quorum.VotequorumListener> listeners =
+                new OrderedListeners<>(Runnable::run, LoggerFactory.getLogger("QUORUM"));
         final LoopCalls loopCalls = new LoopCalls(Runnable::run, VotequorumCalls.NOT_RUNNING);
         final FakeIcmap map = new FakeIcmap();
         final VotequorumKeys keys = new VotequorumKeys();

@@ -107,6 +107,9 @@ class VotequorumServiceTest {
         assertEquals(CorosyncStatus.NAME_NOT_FOUND, failureStatus(calls.setVotes(9, 1)));
         assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(calls.setVotes(1, 1)), "7 needed, 3 there");
         assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(calls.setVotes(1, -1)));
+        String message = String.valueOf(assertThrows(CompletionException.class, calls.setVotes(1, -1)::join)
+                .getMessage());
+        assertTrue(message.contains("expected a number from 0 to "), message);
         assertEquals("12 12 7", cluster.numbers(1));
     }
 

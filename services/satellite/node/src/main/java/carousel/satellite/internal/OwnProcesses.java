@@ -29,11 +29,7 @@ final class OwnProcesses {
         return function == CpgWireFormat.JOINLIST || function == CpgWireFormat.DOWNLIST;
     }
 
-    /**
-     * Records an outgoing cpg message if it is a join or a leave.
-     *
-     * @param message retained; must not be modified afterwards
-     */
+    /** Records an outgoing join or leave. The buffer is retained and must not be modified afterwards. */
     void record(ByteBuffer message) {
         int function = RequestHeader.function(RequestHeader.id(message));
         if (function == CpgWireFormat.PROCJOIN) {

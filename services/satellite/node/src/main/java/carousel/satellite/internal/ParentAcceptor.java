@@ -133,9 +133,8 @@ final class ParentAcceptor implements LinkChannel.Listener {
     /** Stops accepting connections. The current parent stays connected. */
     void close() {
         closed = true;
-        Channel open = serverChannel;
-        if (open != null) {
-            Futures.ignore(open.close());
+        if (serverChannel != null) {
+            Futures.ignore(serverChannel.close());
         }
         closeAllButParent("the satellite is stopping");
     }
@@ -145,11 +144,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
         List.copyOf(standbys).forEach(standby -> standby.close(reason));
     }
 
-    /**
-     * Handles a new connection.
-     *
-     * @param handlers creates the TLS handler for the connection
-     */
+    /** Handles a new connection. {@code handlers} creates its TLS handler. */
     void accept(Channel incoming, Supplier<ChannelHandler> handlers) {
         if (closed || !(incoming.remoteAddress() instanceof InetSocketAddress address)) {
             Futures.ignore(incoming.close());

@@ -2,7 +2,9 @@ package carousel.satellite.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.InterfaceConfiguration;
+import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
+import carousel.api.service.AbstractClusterService;
 import carousel.api.service.ClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
@@ -26,7 +28,7 @@ import org.osgi.service.component.annotations.Reference;
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = ClusterService.class,
         immediate = true)
-public final class ParentAcceptorService implements LocalService {
+public final class ParentAcceptorService extends AbstractClusterService implements LocalService {
     /** Reuses cmap's service id, which is free: a satellite does not run cmap, and third parties cannot use it. */
     private static final int SERVICE_ID = 0;
 
@@ -38,74 +40,49 @@ public final class ParentAcceptorService implements LocalService {
 
     @Activate
     public ParentAcceptorService(@Reference NettyEventLoop loop, @Reference SatelliteRingFactory satellite) {
+        super(SERVICE_ID, "satellite", "carousel satellite listener");
         this.loop = loop;
         this.parent = satellite.parent();
     }
 
     @Override
-    public int id() {
-        return SERVICE_ID;
-    }
-
-    @Override
-    public String name() {
-        return "satellite";
-    }
-
-    @Override
-    public String description() {
-        return "carousel satellite listener";
-    }
-
-    @Override
     public void attach(ServiceContext node) {
         ClusterConfiguration configuration = node.control().configuration();
-        LinkCredentials created =
-                new LinkCredentials(loop, LinkSecurity.Role.SATELLITE, security -> use(security, configuration));
-        credentials = created;
-        created.load(configuration);
+        credentials = new LinkCredentials(loop, LinkSecurity.Role.SATELLITE, security -> use(security, configuration));
+        credentials.load(configuration);
     }
 
     @Override
     public void configurationReread(ReloadPlan change) {
-        LinkCredentials present = credentials;
-        if (present != null) {
-            present.load(change.next());
+        if (credentials != null) {
+            credentials.load(change.next());
         }
     }
 
     @Override
     public void detach() {
-        LinkCredentials present = credentials;
-        ParentAcceptor open = acceptor;
+        if (credentials != null) {
+            credentials.close();
+        }
+        if (acceptor != null) {
+            acceptor.close();
+        }
         credentials = null;
         acceptor = null;
-        if (present != null) {
-            present.close();
-        }
-        if (open != null) {
-            open.close();
-        }
     }
 
     private void use(LinkSecurity security, ClusterConfiguration configuration) {
-        ParentAcceptor open = acceptor;
-        if (open != null) {
-            open.replaceSecurity(security);
+        if (acceptor != null) {
+            acceptor.replaceSecurity(security);
             return;
         }
         int link = configuration.local().addresses().firstKey();
         InterfaceConfiguration settings = configuration.interfaces().get(link);
         InetSocketAddress address = new InetSocketAddress(
                 configuration.local().addresses().get(link), settings == null ? LinkSockets.PORT : settings.port());
-        open = new ParentAcceptor(
-                loop,
-                parent,
-                new ParentAcceptor.Identity(
-                        configuration.clusterName(),
-                        configuration.local().nodeId(),
-                        configuration.local().name()));
-        acceptor = open;
-        open.open(loop, address, security);
+        NodeConfiguration local = configuration.local();
+        acceptor = new ParentAcceptor(
+                loop, parent, new ParentAcceptor.Identity(configuration.clusterName(), local.nodeId(), local.name()));
+        acceptor.open(loop, address, security);
     }
 }

@@ -37,12 +37,7 @@ final class ParentLink {
         default void parentDisconnected() {}
     }
 
-    /**
-     * The ring nodes that this satellite can reach through its parent.
-     *
-     * @param parentAddress the address of the parent
-     * @param members the node ids of the members of the parent's ring
-     */
+    /** The parent's address, and the ring members that this satellite can reach through that parent. */
     record Route(String parentAddress, List<Integer> members) {
         static final Route NONE = new Route("", List.of());
     }
@@ -110,14 +105,12 @@ final class ParentLink {
     }
 
     boolean isWritable() {
-        LinkChannel present = channel;
-        return present != null && present.isWritable();
+        return channel != null && channel.isWritable();
     }
 
     void send(Frame frame) {
-        LinkChannel present = channel;
-        if (present != null) {
-            present.send(frame);
+        if (channel != null) {
+            channel.send(frame);
         }
     }
 
@@ -157,9 +150,8 @@ final class ParentLink {
         InetAddress host = accepted.host();
         route = new Route(host == null ? "" : AddressText.of(host), hello.members());
         LOG.info("Connected to the parent, node {} at {}", Integer.toUnsignedString(newParentId), accepted.address());
-        SatelliteRing present = ring;
-        if (present != null) {
-            present.parentConnected();
+        if (ring != null) {
+            ring.parentConnected();
         }
         listeners.forEach(listener -> listener.parentConnected(newParentId));
     }
@@ -191,9 +183,8 @@ final class ParentLink {
     }
 
     void writable() {
-        SatelliteRing present = ring;
-        if (present != null) {
-            present.parentWritable();
+        if (ring != null) {
+            ring.parentWritable();
         }
     }
 
@@ -206,9 +197,8 @@ final class ParentLink {
         List<CompletableFuture<Result>> unanswered = List.copyOf(requests.values());
         requests.clear();
         unanswered.forEach(pending -> pending.completeExceptionally(noParent()));
-        SatelliteRing present = ring;
-        if (present != null) {
-            present.parentDisconnected();
+        if (ring != null) {
+            ring.parentDisconnected();
         }
         listeners.forEach(Listener::parentDisconnected);
     }
@@ -225,9 +215,8 @@ final class ParentLink {
     /** Closes the connection when the node stops. */
     void close(String reason) {
         ring = null;
-        LinkChannel present = channel;
-        if (present != null) {
-            present.close(reason);
+        if (channel != null) {
+            channel.close(reason);
         }
     }
 }

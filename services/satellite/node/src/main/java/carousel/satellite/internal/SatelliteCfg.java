@@ -36,7 +36,7 @@ public final class SatelliteCfg implements Cfg {
     private final ParentLink parent;
     private final ParentRequests requests;
 
-    /** Wraps the node's ordinary cfg service. Called by OSGi Declarative Services. */
+    /** Wraps the node's ordinary cfg service. */
     @Activate
     public SatelliteCfg(
             @Reference(target = "(!(carousel.satellite=true))") Cfg own,

@@ -14,6 +14,7 @@ import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.ReadablePrefixes;
 import carousel.satellite.link.Result;
+import carousel.text.listeners.OrderedListeners;
 import carousel.text.log.Futures;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -180,7 +182,7 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
         }
         int number = lastTrack.incrementAndGet();
         int bits = kinds.stream().mapToInt(CmapEvent.Kind::number).sum();
-        OrderedListeners<CmapListener> listeners = new OrderedListeners<>();
+        OrderedListeners<CmapListener> listeners = new OrderedListeners<>(ForkJoinPool.commonPool(), LOG);
         listeners.add(listener, first -> {});
         Tracked tracked = new Tracked(new Call.Track(number, map, key, isPrefix, bits), listeners);
         tracks.put(number, tracked);
@@ -242,9 +244,11 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
 
     @Override
     public void frameReceived(Frame frame) {
-        Tracked tracked = frame instanceof Frame.MapChange change ? tracks.get(change.track()) : null;
-        if (tracked != null && frame instanceof Frame.MapChange change) {
-            tracked.listeners().notifyEach(listener -> listener.changed(change.event()));
+        if (frame instanceof Frame.MapChange change) {
+            Tracked tracked = tracks.get(change.track());
+            if (tracked != null) {
+                tracked.listeners().notifyEach(listener -> listener.changed(change.event()));
+            }
         }
     }
 }

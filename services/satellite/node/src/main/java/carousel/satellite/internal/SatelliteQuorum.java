@@ -7,7 +7,9 @@ import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.Frame;
+import carousel.text.listeners.OrderedListeners;
 import java.util.List;
+import java.util.concurrent.ForkJoinPool;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -16,12 +18,14 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.LoggerFactory;
 
 /** Mirrors the parent's quorum state. A satellite without a parent is not quorate. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Quorum.class, immediate = true)
 public final class SatelliteQuorum implements Quorum, ParentLink.Listener {
     private final ParentLink parent;
-    private final OrderedListeners<QuorumListener> listeners = new OrderedListeners<>();
+    private final OrderedListeners<QuorumListener> listeners =
+            new OrderedListeners<>(ForkJoinPool.commonPool(), LoggerFactory.getLogger("SATELLITE"));
 
     /** Set on the event loop, read by any thread. */
     private volatile QuorumState state = QuorumState.UNDECIDED;

@@ -127,8 +127,8 @@ final class SatelliteRing implements Totem {
         if (isForGroups && parent.isConnected()) {
             unreturned.add(message);
             parent.send(new Frame.Multicast(message));
-            // The parent is lost. Deliver this message locally, after the earlier ones that are still queued.
         } else if (isForGroups && !deferredFrames.isEmpty()) {
+            // The parent is lost. Deliver this message locally, after the earlier ones that are still queued.
             unreturned.add(message);
             deferredFrames.add(new Frame.Delivered(nodeId, message));
             schedule();

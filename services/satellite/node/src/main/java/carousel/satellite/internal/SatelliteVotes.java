@@ -14,10 +14,12 @@ import carousel.api.totem.RingId;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.Result;
+import carousel.text.listeners.OrderedListeners;
 import carousel.text.log.Futures;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -41,7 +43,8 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
 
     private final ParentLink parent;
     private final ParentRequests requests;
-    private final OrderedListeners<VotequorumListener> listeners = new OrderedListeners<>();
+    private final OrderedListeners<VotequorumListener> listeners =
+            new OrderedListeners<>(ForkJoinPool.commonPool(), LOG);
 
     /** The parent's latest state. Set on the event loop, read by any thread. */
     private volatile QuorumState state = QuorumState.UNDECIDED;

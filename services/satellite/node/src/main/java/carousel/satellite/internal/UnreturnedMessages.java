@@ -9,11 +9,7 @@ import java.util.function.Consumer;
 final class UnreturnedMessages {
     private final Queue<ByteBuffer> messages = new ArrayDeque<>();
 
-    /**
-     * Records a sent message.
-     *
-     * @param message retained; must not be modified afterwards
-     */
+    /** Records a sent message. The buffer is retained and must not be modified afterwards. */
     void add(ByteBuffer message) {
         messages.add(message);
     }
@@ -23,18 +19,11 @@ final class UnreturnedMessages {
      * false if the message was not pending, which means that a previous parent sent it for this satellite.
      */
     boolean take(ByteBuffer message) {
-        int before = 0;
-        for (ByteBuffer sent : messages) {
-            if (sent.equals(message)) {
-                break;
-            }
-            before++;
-        }
-        if (before == messages.size()) {
+        if (!messages.contains(message)) {
             return false;
         }
-        for (; before >= 0; before--) {
-            messages.remove();
+        while (!messages.remove().equals(message)) {
+            // The ring delivers in order, so it will never deliver an earlier message.
         }
         return true;
     }

@@ -1,20 +1,22 @@
-package carousel.service.quorum.internal;
+package carousel.text.listeners;
 
 import java.util.IdentityHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** A thread-safe set of listeners. Each is called in order, one call at a time, and never on the caller's thread. */
-final class Listeners<L> {
-    private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
-
+/**
+ * A thread-safe set of listeners that are called on an executor. Each listener receives its events one at a time and in
+ * order, and a slow listener does not delay the others.
+ */
+public final class OrderedListeners<L> {
+    private final Logger log;
     private final Executor threads;
     private final IdentityHashMap<L, CallQueue> queues = new IdentityHashMap<>();
 
-    Listeners(Executor threads) {
+    public OrderedListeners(Executor threads, Logger log) {
+        this.log = log;
         this.threads = threads;
     }
 
@@ -42,19 +44,19 @@ final class Listeners<L> {
             try {
                 call.accept(listener);
             } catch (RuntimeException | LinkageError e) {
-                LOG.error("A listener failed: {}", listener, e);
+                log.error("A listener failed: {}", listener, e);
             }
         }
     }
 
     /** Adds a listener, and calls it with {@code first} to give it the current state. */
-    synchronized void add(L listener, Consumer<? super L> first) {
+    public synchronized void add(L listener, Consumer<? super L> first) {
         expect(listener);
         begin(listener, first);
     }
 
     /** Registers a listener that gets no calls until {@link #begin}. It may be removed before then. */
-    synchronized void expect(L listener) {
+    public synchronized void expect(L listener) {
         CallQueue queue = new CallQueue(listener);
         CallQueue before = queues.put(listener, queue);
         if (before != null) {
@@ -65,7 +67,7 @@ final class Listeners<L> {
     /**
      * Gives a listener registered by {@link #expect} its initial state and starts its events, unless it was removed.
      */
-    synchronized void begin(L listener, Consumer<? super L> first) {
+    public synchronized void begin(L listener, Consumer<? super L> first) {
         CallQueue queue = queues.get(listener);
         if (queue != null && !queue.begun) {
             queue.begun = true;
@@ -73,14 +75,14 @@ final class Listeners<L> {
         }
     }
 
-    synchronized void remove(L listener) {
+    public synchronized void remove(L listener) {
         CallQueue queue = queues.remove(listener);
         if (queue != null) {
             queue.closed = true;
         }
     }
 
-    synchronized void notifyEach(Consumer<? super L> call) {
+    public synchronized void notifyEach(Consumer<? super L> call) {
         queues.values().stream().filter(queue -> queue.begun).forEach(queue -> queue.add(call));
     }
 }
