@@ -3,12 +3,9 @@ package carousel.satellite.link;
 import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
-import carousel.api.quorum.NodeVotes;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.TreeMap;
 
 /** Encodes and decodes calls and their results: a kind byte, followed by that kind's fields. */
@@ -115,20 +112,8 @@ final class CallFields {
                 yield new Result.Keys(entries);
             }
             case 4 -> new Result.Votes(VoteFields.info(in));
-            case 5 -> {
-                List<NodeVotes> nodes = new ArrayList<>();
-                for (int left = Fields.count(in, MIN_NODE_BYTES); left > 0; left--) {
-                    nodes.add(VoteFields.node(in));
-                }
-                yield new Result.Nodes(nodes);
-            }
-            case 6 -> {
-                List<InetAddress> addresses = new ArrayList<>();
-                for (int left = Fields.count(in, Integer.BYTES); left > 0; left--) {
-                    addresses.add(address(Fields.bytes(in)));
-                }
-                yield new Result.Addresses(addresses);
-            }
+            case 5 -> new Result.Nodes(Fields.list(in, MIN_NODE_BYTES, VoteFields::node));
+            case 6 -> new Result.Addresses(Fields.list(in, Integer.BYTES, rest -> address(Fields.bytes(rest))));
             default -> throw new IllegalArgumentException("unknown response kind " + kind);
         };
     }

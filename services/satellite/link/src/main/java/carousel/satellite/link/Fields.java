@@ -5,10 +5,11 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.totem.RingId;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /** Encodes and decodes the field types that frames share. Input is validated, because it comes from another machine. */
 final class Fields {
@@ -48,12 +49,13 @@ final class Fields {
     }
 
     static List<Integer> numbers(ByteBuf in) {
-        int count = count(in, Integer.BYTES);
-        List<Integer> numbers = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            numbers.add(in.readInt());
-        }
-        return List.copyOf(numbers);
+        return list(in, Integer.BYTES, ByteBuf::readInt);
+    }
+
+    static <T> List<T> list(ByteBuf in, int minElementBytes, Function<ByteBuf, T> element) {
+        return IntStream.range(0, count(in, minElementBytes))
+                .mapToObj(index -> element.apply(in))
+                .toList();
     }
 
     static void putRing(ByteBuf out, RingId ring) {

@@ -46,11 +46,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
             // only senders that pause need this
         }
 
-        /**
-         * Signals, exactly once, that the connection has closed.
-         *
-         * @param reason a clause for log messages
-         */
+        /** Signals, exactly once, that the connection has closed. The reason is a clause for log messages. */
         void closed(LinkChannel channel, String reason);
     }
 
@@ -219,11 +215,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
                 .addListener(ChannelFutureListener.CLOSE));
     }
 
-    /**
-     * Closes the connection.
-     *
-     * @param message the reason that the listener receives, unless an earlier one was recorded
-     */
+    /** Closes the connection. The listener receives the message as the reason, unless there is an earlier one. */
     public void close(String message) {
         recordReason(message);
         writeQueued();

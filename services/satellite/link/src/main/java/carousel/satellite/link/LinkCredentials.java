@@ -119,7 +119,7 @@ public final class LinkCredentials {
                     "{}: {} Correct this and reload the configuration.",
                     role == LinkSecurity.Role.PARENT
                             ? "This node cannot be a parent of satellites"
-                            : "No parent can" + " connect to this satellite",
+                            : "No parent can connect to this satellite",
                     problem);
             listener.missing();
         } else {

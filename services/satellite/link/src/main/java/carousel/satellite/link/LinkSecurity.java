@@ -112,11 +112,7 @@ public final class LinkSecurity {
         return expiries;
     }
 
-    /**
-     * Creates the TLS handler for one connection.
-     *
-     * @param satellite the address on which the satellite listens
-     */
+    /** Creates the TLS handler for one connection to or from the satellite that listens on this address. */
     public SslHandler newHandler(InetSocketAddress satellite) {
         SslHandler handler = handlers.apply(satellite);
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);

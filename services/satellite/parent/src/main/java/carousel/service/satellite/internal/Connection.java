@@ -24,13 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class Connection implements LinkChannel.Listener {
     /** Manages all connections of the parent. */
     interface Owner {
-        /** Returns the greeting for a satellite. */
         Frame.ParentHello hello(int satelliteId);
 
         /** Signals that the satellite has been admitted. */
         void joined(Connection connection);
 
-        /** Creates the handler for the satellite's requests. */
         SatelliteRequestHandler requestHandler(Connection connection);
 
         /**
@@ -119,15 +117,13 @@ final class Connection implements LinkChannel.Listener {
 
     /** Returns whether the connection ended because a key or certificate was rejected or had expired. */
     boolean hasAuthenticationFailed() {
-        LinkChannel present = channel;
-        return present != null && present.hasAuthenticationFailed();
+        return channel != null && channel.hasAuthenticationFailed();
     }
 
     /** Returns the certificate of either end that expires first, or null before the handshake. */
     @Nullable
     CertificateExpiry expiry() {
-        LinkChannel present = channel;
-        return present == null ? null : present.expiry();
+        return channel == null ? null : channel.expiry();
     }
 
     /** Counts one periodic check, and returns whether the connection setup has timed out. */
@@ -150,9 +146,8 @@ final class Connection implements LinkChannel.Listener {
 
     /** Closes the connection and sends the reason to the satellite. */
     void close(Reason reason, String message) {
-        LinkChannel present = channel;
-        if (present != null) {
-            present.reject(message);
+        if (channel != null) {
+            channel.reject(message);
         }
         end(reason, message);
     }
@@ -169,9 +164,8 @@ final class Connection implements LinkChannel.Listener {
         }
         boolean wasMember = state == State.MEMBER;
         state = State.CLOSED;
-        SatelliteRequestHandler handler = requestHandler;
-        if (handler != null) {
-            handler.close();
+        if (requestHandler != null) {
+            requestHandler.close();
         }
         if (wasMember) {
             relay.dismiss(satellite.nodeId(), reason);
@@ -193,9 +187,8 @@ final class Connection implements LinkChannel.Listener {
     }
 
     void flush() {
-        LinkChannel present = channel;
-        if (present != null) {
-            present.flush();
+        if (channel != null) {
+            channel.flush();
         }
     }
 

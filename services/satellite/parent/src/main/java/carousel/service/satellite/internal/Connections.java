@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Connects to the satellites that the roster assigns to this node, and disconnects the others. Use it on the event loop
@@ -328,11 +329,8 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
             int attempts = failures.merge(id, 1, Integer::sum);
             if (!connection.hasAuthenticationFailed()) {
                 log.connectFailed(connection.satellite(), reason);
-                if (attempts == 1) {
-                    LOG.info("Satellite {} is not connected yet: {}", connection.satellite(), reason);
-                } else {
-                    LOG.debug("Satellite {} is not connected yet: {}", connection.satellite(), reason);
-                }
+                LOG.atLevel(attempts == 1 ? Level.INFO : Level.DEBUG)
+                        .log("Satellite {} is not connected yet: {}", connection.satellite(), reason);
             }
             if (attempts % MAX_FAILED_ATTEMPTS == 0) {
                 unreached.add(id);

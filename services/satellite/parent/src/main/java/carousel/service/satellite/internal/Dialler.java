@@ -26,7 +26,6 @@ interface Dialler {
     /** Stops loading credentials and checking their expiry. */
     default void close() {}
 
-    /** Creates the dialler of a node. */
     interface Factory {
         /**
          * Creates a dialler that has no credentials yet.

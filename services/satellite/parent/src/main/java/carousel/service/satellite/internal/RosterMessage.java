@@ -54,7 +54,6 @@ record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
         return new RosterMessage(kind, argument, List.copyOf(satellites));
     }
 
-    /** Returns this message with one more satellite. */
     RosterMessage and(int satellite) {
         List<Integer> more = new ArrayList<>(satellites);
         more.add(satellite);

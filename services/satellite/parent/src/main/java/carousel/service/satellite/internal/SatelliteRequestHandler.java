@@ -43,8 +43,6 @@ final class SatelliteRequestHandler {
 
     private static final int MAX_PENDING_REQUESTS = 1000;
 
-    private static final String NO_SERVICE = "The requested service is not running on the parent.";
-
     /** The node's services. Each is looked up for every request, because bundles come and go; null while absent. */
     interface Services {
         default @Nullable Cfg cfg() {
@@ -93,16 +91,12 @@ final class SatelliteRequestHandler {
         }
         pendingRequests++;
         Futures.logFailure(
-                response.thenAccept(frame -> onLoop(() -> {
+                response.thenAccept(frame -> loop.tryExecute(() -> {
                     pendingRequests--;
                     satellite.accept(frame);
                 })),
                 LOG,
                 "Responding to a satellite");
-    }
-
-    private void onLoop(Runnable task) {
-        loop.tryExecute(task);
     }
 
     private CompletableFuture<? extends Result> perform(Call call) {
@@ -140,19 +134,14 @@ final class SatelliteRequestHandler {
     }
 
     private CompletableFuture<? extends Result> addresses(int nodeId) {
-        Cfg present = services.cfg();
-        if (present == null) {
-            throw new CorosyncException(CorosyncStatus.NOT_EXIST, NO_SERVICE);
-        }
-        return present.addresses(nodeId).thenApply(Result.Addresses::new);
+        return require(services.cfg(), CorosyncStatus.NOT_EXIST)
+                .addresses(nodeId)
+                .thenApply(Result.Addresses::new);
     }
 
     private CompletableFuture<? extends Result> votes(Call call) {
-        Votequorum present = services.votequorum();
-        if (present == null) {
-            // Use NOT_SUPPORTED, because NOT_EXIST would make corosync-quorumtool print uninitialised numbers.
-            throw new CorosyncException(CorosyncStatus.NOT_SUPPORTED, NO_SERVICE);
-        }
+        // Use NOT_SUPPORTED, because NOT_EXIST would make corosync-quorumtool print uninitialised numbers.
+        Votequorum present = require(services.votequorum(), CorosyncStatus.NOT_SUPPORTED);
         return call instanceof Call.Votes query
                 ? present.info(query.nodeId()).thenApply(Result.Votes::new)
                 : present.nodes().thenApply(Result.Nodes::new);
@@ -163,10 +152,7 @@ final class SatelliteRequestHandler {
             return CompletableFuture.completedFuture(
                     new Result.Value(CmapValue.of(rights.readable().format())));
         }
-        Cmap present = services.cmap();
-        if (present == null) {
-            throw new CorosyncException(CorosyncStatus.NOT_EXIST, NO_SERVICE);
-        }
+        Cmap present = require(services.cmap(), CorosyncStatus.NOT_EXIST);
         if (call instanceof Call.Get get) {
             return present.get(get.map(), get.key()).thenApply(Result.Value::new);
         }
@@ -185,6 +171,13 @@ final class SatelliteRequestHandler {
             close(tracks.remove(untrack.track()));
         }
         return CompletableFuture.completedFuture(new Result.Done());
+    }
+
+    private static <T> T require(@Nullable T service, CorosyncStatus statusIfAbsent) {
+        if (service == null) {
+            throw new CorosyncException(statusIfAbsent, "The requested service is not running on the parent.");
+        }
+        return service;
     }
 
     private Result readableKeys(NavigableMap<String, CmapValue> entries) {
@@ -233,7 +226,7 @@ final class SatelliteRequestHandler {
         }
         CmapListener listener = event -> {
             if (rights.mayRead(event.key())) {
-                onLoop(() -> satellite.accept(new Frame.MapChange(track.track(), event)));
+                loop.tryExecute(() -> satellite.accept(new Frame.MapChange(track.track(), event)));
             }
         };
         close(tracks.put(

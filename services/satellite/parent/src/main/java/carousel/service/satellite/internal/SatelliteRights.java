@@ -134,9 +134,7 @@ final class SatelliteRights {
     private void checkWrite(String key) {
         if (startsWithAny(key, LOCAL_ONLY) || (key.startsWith("logging.") && key.endsWith("logfile"))) {
             throw denial(
-                    "write",
-                    key,
-                    "keys that name programs, files or recovery actions cannot be set from a" + " satellite");
+                    "write", key, "keys that name programs, files or recovery actions cannot be set from a satellite");
         }
         if (isWithheld(key)) {
             throw denial("write", key, "only a satellite with the cluster key may access secrets");

@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupRelay;
+import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes this node a parent while its configuration names satellites. Use it on the event loop only. */
-final class SatelliteService implements LocalService, LinkCredentials.Listener {
+final class SatelliteService extends AbstractClusterService implements LocalService, LinkCredentials.Listener {
     static final int SERVICE_ID = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
@@ -35,6 +36,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
     private RingId ring = RingId.NONE;
 
     SatelliteService(Cpg cpg, GroupRelay relay, Connections.OtherServices services, Dialler.Factory diallerFactory) {
+        super(SERVICE_ID, "satellite", "carousel satellite service");
         this.cpg = cpg;
         this.relay = relay;
         this.services = services;
@@ -45,21 +47,6 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
     @Nullable
     Connections connections() {
         return connections;
-    }
-
-    @Override
-    public int id() {
-        return SERVICE_ID;
-    }
-
-    @Override
-    public String name() {
-        return "satellite";
-    }
-
-    @Override
-    public String description() {
-        return "carousel satellite service";
     }
 
     @Override
@@ -94,9 +81,8 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
 
     @Override
     public void changed(LinkSecurity security) {
-        Connections parent = connections;
-        if (parent != null) {
-            parent.credentialsChanged();
+        if (connections != null) {
+            connections.credentialsChanged();
         }
     }
 
@@ -123,16 +109,14 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
     /** Applies a reloaded corosync.conf. Changes to cmap keys are not handled, because none affects satellites. */
     @Override
     public void configurationReread(ReloadPlan change) {
-        ServiceContext present = node;
-        if (present != null) {
-            configure(present, change.next());
+        if (node != null) {
+            configure(node, change.next());
         }
     }
 
     void broadcast(Frame frame) {
-        Connections parent = connections;
-        if (parent != null) {
-            parent.broadcast(frame);
+        if (connections != null) {
+            connections.broadcast(frame);
         }
     }
 
@@ -140,9 +124,8 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
     public void syncInit(List<Integer> transitional, List<Integer> newMembers, RingId newRing) {
         members = List.copyOf(newMembers);
         ring = newRing;
-        Connections parent = connections;
-        if (parent != null) {
-            parent.ringFormed(ring, members);
+        if (connections != null) {
+            connections.ringFormed(ring, members);
         }
     }
 }

@@ -50,11 +50,7 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
                 configuration.nodes().stream().map(NodeConfiguration::nodeId).collect(Collectors.toSet()));
     }
 
-    /**
-     * Parses the satellites from the configuration keys.
-     *
-     * @param members the ids of the ring's nodes
-     */
+    /** {@code members} are the ids of the ring's nodes, which no satellite may have. */
     static SatelliteSettings of(NavigableMap<String, String> allKeys, Set<Integer> members) {
         NavigableMap<String, String> keys = allKeys.subMap(SECTION, true, "satellites/", false);
         Set<String> sections = new LinkedHashSet<>();

@@ -2,11 +2,13 @@ package carousel.service.satellite.internal;
 
 import carousel.service.satellite.internal.RosterMessage.Kind;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.apache.felix.service.command.Descriptor;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -18,8 +20,9 @@ import org.osgi.service.component.annotations.Reference;
         service = SatellitesCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=satellites"})
 public final class SatellitesCommand {
-    private static final String USAGE =
-            "usage: satellites [standby | move SATELLITE PARENT | drain PARENT | resume PARENT | spread]; SATELLITE and PARENT are node ids";
+    private static final String USAGE = """
+            usage: satellites [standby | move SATELLITE PARENT | drain PARENT | resume PARENT | spread]
+            Lists the satellites and their parents, or reassigns satellites. SATELLITE and PARENT are node ids.""";
     private static final long TIMEOUT_SECONDS = 5;
 
     private final ParentComponent component;
@@ -29,10 +32,8 @@ public final class SatellitesCommand {
         this.component = component;
     }
 
-    /**
-     * Lists the satellites with their parents or the standby connections, or requests a move, drain, resume or spread.
-     */
-    public String satellites(String... arguments) throws InterruptedException {
+    @Descriptor(USAGE)
+    public String satellites(@Descriptor("sub-command and node ids") String... arguments) throws InterruptedException {
         if (arguments.length == 0) {
             return queryOnLoop(SatellitesCommand::list);
         }
@@ -68,27 +69,26 @@ public final class SatellitesCommand {
     }
 
     private static String list(Connections connections) {
-        StringBuilder text = new StringBuilder();
+        StringJoiner lines = new StringJoiner("\n").setEmptyValue("there are no satellites");
         connections
                 .assignments()
-                .forEach((satellite, parent) -> text.append(text.length() == 0 ? "" : "\n")
-                        .append(satellite)
-                        .append(parent == 0 ? " has no parent" : " parent " + parent));
-        return text.length() == 0 ? "there are no satellites" : text.toString();
+                .forEach((satellite, parent) ->
+                        lines.add(satellite + (parent == 0 ? " has no parent" : " parent " + parent)));
+        return lines.toString();
+    }
+
+    private Connections connections() {
+        Connections connections = component.service().connections();
+        if (connections == null) {
+            throw new IllegalStateException("This node is not a parent: its corosync.conf has no usable satellites"
+                    + " section. See the log for details.");
+        }
+        return connections;
     }
 
     private String queryOnLoop(Function<Connections, String> query) throws InterruptedException {
         try {
-            return CompletableFuture.supplyAsync(
-                            () -> {
-                                Connections connections = component.service().connections();
-                                if (connections == null) {
-                                    throw new IllegalStateException(
-                                            "This node is not a parent: its corosync.conf has no usable satellites section. See the log for details.");
-                                }
-                                return query.apply(connections);
-                            },
-                            component.loop())
+            return CompletableFuture.supplyAsync(() -> query.apply(connections()), component.loop())
                     .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException failure) {
