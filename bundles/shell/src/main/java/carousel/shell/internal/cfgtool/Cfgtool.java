@@ -1,6 +1,5 @@
 package carousel.shell.internal.cfgtool;
 
-import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cfg.Cfg;
 import carousel.api.cfg.NodeLink;
@@ -10,7 +9,6 @@ import carousel.api.cfg.ShutdownMode;
 import carousel.api.config.AddressText;
 import carousel.api.config.ConfigurationProblem;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
@@ -20,9 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -62,8 +57,7 @@ final class Cfgtool {
             case REOPEN ->
                 await(
                         cfg.reopenLogFiles(),
-                        status -> new CommandFailure(
-                                "Could not reopen log files (error = CS_ERR_" + status.name() + ")"));
+                        status -> "Could not reopen log files (error = CS_ERR_" + status.name() + ")");
             case KILL -> kill(options.nodeId());
             case ADDRESSES -> addresses(options.nodeId(), options.json());
             case SHUTDOWN -> shutDown(options.force());
@@ -71,30 +65,20 @@ final class Cfgtool {
         }
     }
 
-    private static <T> T await(CompletableFuture<T> future, Function<CorosyncStatus, CommandFailure> toFailure)
+    private static <T> T await(CompletableFuture<T> future, Function<CorosyncStatus, String> message)
             throws CommandFailure, InterruptedException {
-        return await(future, Responses.TIMEOUT_SECONDS, toFailure);
+        return await(future, Responses.TIMEOUT_SECONDS, message);
     }
 
-    private static <T> T await(
-            CompletableFuture<T> future, int seconds, Function<CorosyncStatus, CommandFailure> toFailure)
+    /** Waits for a response. A timeout is reported as the status TRY_AGAIN. */
+    private static <T> T await(CompletableFuture<T> future, int seconds, Function<CorosyncStatus, String> message)
             throws CommandFailure, InterruptedException {
-        try {
-            return future.get(seconds, TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
-            throw toFailure.apply(CorosyncStatus.TRY_AGAIN);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof CorosyncException rejected) {
-                throw toFailure.apply(rejected.status());
-            }
-            throw new CommandFailure(Messages.of(e.getCause() == null ? e : e.getCause()));
-        }
+        return Responses.await(
+                future, seconds, message.apply(CorosyncStatus.TRY_AGAIN), e -> message.apply(e.status()));
     }
 
     private List<NodeState> states() throws CommandFailure, InterruptedException {
-        return await(
-                cfg.nodes(),
-                status -> new CommandFailure("Could not get the link status (error = CS_ERR_" + status.name() + ")"));
+        return await(cfg.nodes(), status -> "Could not get the link status (error = CS_ERR_" + status.name() + ")");
     }
 
     /** Returns the local node's id, or 0 if it is not in the list. */
@@ -189,7 +173,7 @@ final class Cfgtool {
         ReloadResult result = await(
                 cfg.reload(),
                 Responses.RELOAD_TIMEOUT_SECONDS,
-                status -> new CommandFailure("Could not reload configuration. Error CS_ERR_" + status.name()));
+                status -> "Could not reload configuration. Error CS_ERR_" + status.name());
         if (json) {
             output.line(CfgtoolJson.reload(result).text());
         }
@@ -210,14 +194,13 @@ final class Cfgtool {
         output.line("Killing node " + Integer.toUnsignedString(nodeId));
         await(
                 cfg.killNode(nodeId, KILL_REASON),
-                status -> new CommandFailure("Could not kill node (error = CS_ERR_" + status.name() + ")"));
+                status -> "Could not kill node (error = CS_ERR_" + status.name() + ")");
     }
 
     private void addresses(int nodeId, boolean json) throws CommandFailure, InterruptedException {
         List<String> addresses = await(
                         cfg.addresses(nodeId),
-                        status -> new CommandFailure(
-                                "Could not get node address for nodeid " + Integer.toUnsignedString(nodeId)))
+                        status -> "Could not get node address for nodeid " + Integer.toUnsignedString(nodeId))
                 .stream()
                 .map(AddressText::of)
                 .toList();
@@ -237,7 +220,7 @@ final class Cfgtool {
             await(
                     cfg.tryShutdown(force ? ShutdownMode.REGARDLESS : ShutdownMode.REQUEST),
                     SHUTDOWN_TIMEOUT_SECONDS,
-                    status -> new CommandFailure("Could not shutdown (error = " + status.number() + ")"));
+                    status -> "Could not shutdown (error = " + status.number() + ")");
         } catch (CommandFailure e) {
             output.error(e.message());
         }

@@ -26,7 +26,6 @@ public final class CfgtoolCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Cfg cfg;
 
-    /** Runs the command. */
     @Descriptor(Usage.CFGTOOL)
     public void cfgtool(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         CfgtoolOptions options = CfgtoolOptions.parse(List.of(arguments));

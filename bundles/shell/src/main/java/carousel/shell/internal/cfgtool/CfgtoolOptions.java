@@ -17,7 +17,6 @@ import java.util.List;
 record CfgtoolOptions(Action action, boolean brief, boolean force, boolean json, int nodeId) {
     private static final char FORCE = 'f'; // --force and --json have no short form
     private static final char JSON = 'j';
-    private static final int MAX_DIGITS = 10;
 
     private static final List<LongOption> NAMES = List.of(
             new LongOption("if", 'i'),
@@ -63,11 +62,11 @@ record CfgtoolOptions(Action action, boolean brief, boolean force, boolean json,
                 case 'R' -> action = Action.RELOAD;
                 case 'L' -> action = Action.REOPEN;
                 case 'k' -> {
-                    nodeId = nodeId(option.required());
+                    nodeId = option.nodeId();
                     action = Action.KILL;
                 }
                 case 'a' -> {
-                    nodeId = nodeId(option.required());
+                    nodeId = option.nodeId();
                     action = Action.ADDRESSES;
                 }
                 case 'H' -> action = Action.SHUTDOWN;
@@ -78,15 +77,5 @@ record CfgtoolOptions(Action action, boolean brief, boolean force, boolean json,
             }
         }
         return new CfgtoolOptions(action, brief, force, json, nodeId);
-    }
-
-    private static int nodeId(String text) throws CommandFailure {
-        if (text.length() <= MAX_DIGITS && text.matches("[0-9]+")) {
-            long number = Long.parseLong(text);
-            if (number > 0 && number <= 0xffff_ffffL) {
-                return (int) number;
-            }
-        }
-        throw new CommandFailure("The nodeid was not valid, try a positive number");
     }
 }

@@ -46,7 +46,6 @@ public final class ControlCommands {
         return service;
     }
 
-    /** Makes all nodes reload corosync.conf, and returns the changes on this node. */
     @Descriptor("Reloads corosync.conf on all nodes, like corosync-cfgtool -R, and prints the changes on this node.")
     public String reload() throws CommandFailure, InterruptedException {
         ReloadResult result = Responses.await(
@@ -70,7 +69,6 @@ public final class ControlCommands {
         return String.join("\n", lines);
     }
 
-    /** Makes a node exit immediately. */
     @Descriptor("NODEID [REASON...]: makes a node exit immediately, without leaving the ring (corosync-cfgtool -k)")
     public String kill(
             @Descriptor("the node id") int nodeId, @Descriptor("the reason, which that node logs") String[] reason)
@@ -80,7 +78,6 @@ public final class ControlCommands {
         return "Sent the kill request to node " + nodeId + ".";
     }
 
-    /** Shuts down this node. Clients can veto the shutdown unless {@code --force} is given. */
     @Descriptor(
             "[--force]: shuts down this node. Clients such as Pacemaker can veto the shutdown; --force skips the vote.")
     public String shutdown(@Descriptor("--force does not ask the clients") String[] options)

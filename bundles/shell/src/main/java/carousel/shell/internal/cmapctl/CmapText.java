@@ -14,11 +14,7 @@ final class CmapText {
 
     private CmapText() {}
 
-    /**
-     * Returns {@code key (type) = value}. Omits a binary value unless {@code showsBytes} is set.
-     *
-     * @param quiet whether to return only the value
-     */
+    /** Returns {@code key (type) = value}, or the value alone if {@code quiet}. Hides bytes unless asked for. */
     static String line(String key, CmapValue value, boolean quiet, boolean showsBytes) {
         boolean isHidden = value instanceof CmapValue.BinaryValue && !showsBytes;
         String text = isHidden ? "" : value(value);
@@ -62,11 +58,6 @@ final class CmapText {
         return text.toString();
     }
 
-    /**
-     * Returns the type with this short name.
-     *
-     * @throws CommandFailure if there is no such type
-     */
     static CmapType type(String shortName) throws CommandFailure {
         for (CmapType type : CmapType.values()) {
             if (type.shortName().equals(shortName)) {

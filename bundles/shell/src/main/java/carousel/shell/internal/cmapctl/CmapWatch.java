@@ -7,6 +7,7 @@ import carousel.api.cmap.CmapListener;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.shell.internal.command.CommandFailure;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.text.Printable;
 import java.util.ArrayList;
@@ -69,8 +70,8 @@ final class CmapWatch implements CmapListener {
                     ? cmap.track(options.map(), key, all, this)
                     : cmap.trackAll(options.map(), key, all, this);
         } catch (CorosyncException e) {
-            throw new CommandFailure("Failed to add track on key " + Printable.of(key) + ". Error CS_ERR_"
-                    + e.status().name());
+            throw new CommandFailure(
+                    "Failed to add track on key " + Printable.of(key) + ". Error " + Responses.errorName(e));
         }
     }
 

@@ -1,6 +1,5 @@
 package carousel.shell.internal.cmapctl;
 
-import carousel.api.CorosyncException;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapType;
@@ -8,7 +7,6 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.os.FileErrors;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.ExitStatus;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
@@ -18,15 +16,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Implements corosync-cmapctl, with the same output and exit statuses. */
 final class Cmapctl {
+    /** The start of the error that corosync-cmapctl prints when no daemon is running. */
+    static final String NOT_INITIALIZED = "Failed to initialize the cmap API";
+
     private final Cmap cmap;
     private final CmapctlOptions options;
     private final ToolOutput output;
@@ -37,19 +36,6 @@ final class Cmapctl {
         this.options = options;
         this.output = output;
         this.input = input;
-    }
-
-    /** A rejected request, with Corosync's name for the error. */
-    private static final class RejectedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        RejectedException(String error) {
-            super(error, null, true, false);
-        }
-
-        String error() {
-            return String.valueOf(getMessage());
-        }
     }
 
     void run() throws CommandFailure, InterruptedException {
@@ -78,73 +64,43 @@ final class Cmapctl {
         }
     }
 
-    private static <T> T await(CompletableFuture<T> future)
-            throws RejectedException, CommandFailure, InterruptedException {
-        try {
-            return future.get(Responses.TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
-            throw new CommandFailure(Responses.NO_RESPONSE);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof CorosyncException rejected) {
-                throw new RejectedException("CS_ERR_" + rejected.status().name());
-            }
-            throw new CommandFailure(Messages.of(e.getCause() == null ? e : e.getCause()));
-        }
+    /** Waits for a response. If the node rejects the request, the error message starts with {@code failure}. */
+    private static <T> T await(CompletableFuture<T> future, String failure)
+            throws CommandFailure, InterruptedException {
+        return Responses.await(
+                future,
+                Responses.TIMEOUT_SECONDS,
+                Responses.NO_RESPONSE,
+                rejected -> Printable.of(failure) + ". Error " + Responses.errorName(rejected));
     }
 
     private void print() throws CommandFailure, InterruptedException {
         NavigableMap<String, CmapValue> found = new TreeMap<>();
-        boolean any = false;
-        try {
-            if (options.operands().isEmpty()) {
-                found = await(cmap.entries(options.map(), ""));
-                any = show(found);
-            }
-            for (String prefix : options.operands()) {
-                NavigableMap<String, CmapValue> entries = await(cmap.entries(options.map(), prefix));
-                found.putAll(entries);
-                any |= show(entries);
-            }
-        } catch (RejectedException e) {
-            throw initializationFailure(e.error());
+        for (String prefix : options.operands().isEmpty() ? List.of("") : options.operands()) {
+            NavigableMap<String, CmapValue> entries = await(cmap.entries(options.map(), prefix), NOT_INITIALIZED);
+            found.putAll(entries);
+            entries.forEach(this::show);
         }
         if (options.json()) {
             output.line(CmapJson.of(found));
         }
-        if (!any) {
+        if (found.isEmpty()) {
             throw new CommandFailure(ExitStatus.FAILED, "");
         }
     }
 
-    /** Returns the error that corosync-cmapctl prints when no daemon is running. */
-    static CommandFailure initializationFailure(String error) {
-        return new CommandFailure("Failed to initialize the cmap API. Error " + error);
-    }
-
-    /** Prints the entries unless the output is JSON. Returns whether there are any. */
-    private boolean show(NavigableMap<String, CmapValue> entries) {
-        if (!options.json()) {
-            entries.forEach(this::show);
-        }
-        return !entries.isEmpty();
-    }
-
     private void show(String key, CmapValue value) {
-        output.line(CmapText.line(key, value, options.quiet(), options.showsBytes()));
+        if (!options.json()) {
+            output.line(CmapText.line(key, value, options.quiet(), options.showsBytes()));
+        }
     }
 
     private void get() throws CommandFailure, InterruptedException {
         NavigableMap<String, CmapValue> found = new TreeMap<>();
         for (String key : options.operands()) {
-            try {
-                CmapValue value = await(cmap.get(options.map(), key));
-                found.put(key, value);
-                if (!options.json()) {
-                    show(key, value);
-                }
-            } catch (RejectedException e) {
-                throw new CommandFailure("Can't get key " + Printable.of(key) + ". Error " + e.error());
-            }
+            CmapValue value = await(cmap.get(options.map(), key), "Can't get key " + key);
+            found.put(key, value);
+            show(key, value);
         }
         if (options.json()) {
             output.line(CmapJson.of(found));
@@ -154,11 +110,7 @@ final class Cmapctl {
     private void set(String key, String typeName, String text) throws CommandFailure, InterruptedException {
         CmapType type = CmapText.type(typeName);
         CmapValue value = type == CmapType.BINARY ? new CmapValue.BinaryValue(bytes(text)) : CmapText.parse(type, text);
-        try {
-            await(cmap.set(options.map(), key, value));
-        } catch (RejectedException e) {
-            throw new CommandFailure("Failed to set key " + Printable.of(key) + ". Error " + e.error());
-        }
+        await(cmap.set(options.map(), key, value), "Failed to set key " + key);
     }
 
     private byte[] bytes(String file) throws CommandFailure {
@@ -170,21 +122,14 @@ final class Cmapctl {
     }
 
     private void delete(String key) throws CommandFailure, InterruptedException {
-        try {
-            await(cmap.delete(options.map(), key));
-        } catch (RejectedException e) {
-            throw new CommandFailure("Can't delete key " + Printable.of(key) + ". Error " + e.error());
-        }
+        await(cmap.delete(options.map(), key), "Can't delete key " + key);
     }
 
     /** Deletes the keys with a prefix. Reports and skips keys that cannot be deleted. */
     private void deletePrefix(String prefix) throws CommandFailure, InterruptedException {
-        try {
-            for (String key : await(cmap.entries(options.map(), prefix)).keySet()) {
-                deleteOrReport(key);
-            }
-        } catch (RejectedException e) {
-            throw initializationFailure(e.error());
+        for (String key :
+                await(cmap.entries(options.map(), prefix), NOT_INITIALIZED).keySet()) {
+            deleteOrReport(key);
         }
     }
 
@@ -198,11 +143,7 @@ final class Cmapctl {
 
     private void clear() throws CommandFailure, InterruptedException {
         String key = "stats.clear." + options.argument();
-        try {
-            await(cmap.set(CmapMap.STATS, key, CmapValue.unsigned8(1)));
-        } catch (RejectedException e) {
-            throw new CommandFailure("Failed to set key " + key + ". Error " + e.error());
-        }
+        await(cmap.set(CmapMap.STATS, key, CmapValue.unsigned8(1)), "Failed to set key " + key);
     }
 
     private void load() throws CommandFailure, InterruptedException {

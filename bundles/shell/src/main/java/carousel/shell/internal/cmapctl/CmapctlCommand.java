@@ -32,20 +32,18 @@ public final class CmapctlCommand implements KeyNames {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Cmap cmap;
 
-    /** Runs the command. */
     @Descriptor(Usage.CMAPCTL)
     public void cmapctl(CommandSession session, @Descriptor("options, keys, values") String[] arguments)
             throws CommandFailure, InterruptedException {
         CmapctlOptions options = CmapctlOptions.parse(List.of(arguments));
         Cmap service = cmap;
-        if (service == null && options.action() != CmapctlOptions.Action.HELP) {
-            throw Cmapctl.initializationFailure("CS_ERR_LIBRARY");
-        }
-        if (service == null) {
+        if (options.action() == CmapctlOptions.Action.HELP) {
             ToolOutput.ofCommand().line(Usage.CMAPCTL);
-            return;
+        } else if (service == null) {
+            throw new CommandFailure(Cmapctl.NOT_INITIALIZED + ". Error CS_ERR_LIBRARY");
+        } else {
+            new Cmapctl(service, options, ToolOutput.ofCommand(), new SessionInput(session)).run();
         }
-        new Cmapctl(service, options, ToolOutput.ofCommand(), new SessionInput(session)).run();
     }
 
     /**
@@ -78,11 +76,10 @@ public final class CmapctlCommand implements KeyNames {
             return List.of();
         }
         try {
-            return List.copyOf(Responses.await(
-                            service.entries(statistics ? CmapMap.STATS : CmapMap.ICMAP, prefix), "The node is busy.")
-                    .keySet());
-        } catch (CommandFailure e) {
-            return List.of();
+            var entries = service.entries(statistics ? CmapMap.STATS : CmapMap.ICMAP, prefix);
+            return Responses.optional(entries, Responses.TIMEOUT_SECONDS)
+                    .map(found -> List.copyOf(found.keySet()))
+                    .orElse(List.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return List.of();

@@ -12,11 +12,7 @@ public final class CommandFailure extends Exception implements IntSupplier {
         this(ExitStatus.FAILED, message);
     }
 
-    /**
-     * Creates a failure with a specific exit status.
-     *
-     * @param message the error message; empty if the command has already printed everything
-     */
+    /** The message is empty if the command has already printed everything. */
     public CommandFailure(int status, String message) {
         super(message, null, true, false);
         this.status = status;
@@ -27,7 +23,6 @@ public final class CommandFailure extends Exception implements IntSupplier {
         return String.valueOf(getMessage());
     }
 
-    /** Returns the command's exit status. */
     public int status() {
         return status;
     }

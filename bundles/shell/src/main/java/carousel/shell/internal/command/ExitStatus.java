@@ -2,7 +2,6 @@ package carousel.shell.internal.command;
 
 /** The exit statuses of commands, following shell conventions. */
 public final class ExitStatus {
-    /** The command succeeded. */
     public static final int SUCCESS = 0;
 
     /** The command failed. Its error message has already been sent. */
@@ -11,7 +10,6 @@ public final class ExitStatus {
     /** There is no such command. */
     public static final int NOT_FOUND = 127;
 
-    /** The command was interrupted. */
     public static final int INTERRUPTED = 130;
 
     private ExitStatus() {}

@@ -2,24 +2,18 @@ package carousel.shell.internal.command;
 
 import carousel.text.Printable;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command's options and operands, parsed like GNU getopt_long(3). Options may follow operands, short options may be
- * combined, long names may be abbreviated if unambiguous, and everything after {@code --} is an operand.
- *
- * @param options the options, in command line order
- * @param operands the other arguments, in command line order
+ * A command's options and operands in their original order, parsed like GNU getopt_long(3). Options may follow
+ * operands, short options may be combined, long names may be abbreviated if unambiguous, and everything after {@code
+ * --} is an operand.
  */
 public record Getopt(List<Option> options, List<String> operands) {
-    /**
-     * One parsed option.
-     *
-     * @param letter the short option, or the letter that a long option maps to
-     * @param value null if the option takes no value
-     */
+    /** One parsed option. A long option appears under its letter. The value is null if the option takes none. */
     public record Option(char letter, @Nullable String value) {
         /** Returns the value of an option that takes one. */
         public String required() {
@@ -28,14 +22,22 @@ public record Getopt(List<Option> options, List<String> operands) {
             }
             return value;
         }
+
+        /** Returns the value as a decimal number in a range, or fails with the message. */
+        public long number(long min, long max, String message) throws CommandFailure {
+            long number = required().matches("[0-9]{1,10}") ? Long.parseLong(required()) : -1;
+            if (number < min || number > max) {
+                throw new CommandFailure(message);
+            }
+            return number;
+        }
+
+        public int nodeId() throws CommandFailure {
+            return (int) number(1, 0xffff_ffffL, "The nodeid was not valid, try a positive number");
+        }
     }
 
-    /**
-     * The definition of a long option.
-     *
-     * @param name the name without dashes
-     * @param letter the letter that it maps to
-     */
+    /** A long option's name, without dashes, and the letter that stands for it in a parsed {@link Option}. */
     public record LongOption(String name, char letter) {}
 
     /**
@@ -50,16 +52,14 @@ public record Getopt(List<Option> options, List<String> operands) {
             throws CommandFailure {
         List<Option> options = new ArrayList<>();
         List<String> operands = new ArrayList<>();
-        for (int i = 0; i < arguments.size(); i++) {
-            String argument = arguments.get(i);
+        for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
+            String argument = rest.next();
             if (argument.equals("--")) {
-                operands.addAll(arguments.subList(i + 1, arguments.size()));
-                break;
-            }
-            if (argument.startsWith("--")) {
-                i = longOption(program, letters, names, arguments, i, options);
+                rest.forEachRemaining(operands::add);
+            } else if (argument.startsWith("--")) {
+                options.add(longOption(program, letters, names, argument, rest));
             } else if (argument.length() > 1 && argument.charAt(0) == '-') {
-                i = shortOptions(program, letters, arguments, i, options);
+                options.addAll(shortOptions(program, letters, argument, rest));
             } else {
                 operands.add(argument);
             }
@@ -67,35 +67,20 @@ public record Getopt(List<Option> options, List<String> operands) {
         return new Getopt(List.copyOf(options), List.copyOf(operands));
     }
 
-    private static int longOption(
-            String program,
-            String letters,
-            List<LongOption> names,
-            List<String> arguments,
-            int index,
-            List<Option> options)
+    private static Option longOption(
+            String program, String letters, List<LongOption> names, String argument, Iterator<String> rest)
             throws CommandFailure {
-        String argument = arguments.get(index);
-        int equals = argument.indexOf('=');
-        String name = argument.substring(2, equals < 0 ? argument.length() : equals);
-        LongOption option = find(program, name, names);
-        char letter = option.letter();
-        if (!hasValue(letters, letter)) {
-            if (equals >= 0) {
-                throw new CommandFailure(program + ": option '--" + option.name() + "' doesn't allow an argument");
-            }
-            options.add(new Option(letter, null));
-            return index;
+        String[] nameAndValue = argument.substring(2).split("=", 2);
+        LongOption option = find(program, nameAndValue[0], names);
+        String value = nameAndValue.length == 2 ? nameAndValue[1] : null;
+        boolean needsValue = hasValue(letters, option.letter());
+        if (!needsValue && value != null) {
+            throw new CommandFailure(program + ": option '--" + option.name() + "' doesn't allow an argument");
         }
-        if (equals >= 0) {
-            options.add(new Option(letter, argument.substring(equals + 1)));
-            return index;
-        }
-        if (index + 1 == arguments.size()) {
+        if (needsValue && value == null && !rest.hasNext()) {
             throw new CommandFailure(program + ": option '--" + option.name() + "' requires an argument");
         }
-        options.add(new Option(letter, arguments.get(index + 1)));
-        return index + 1;
+        return new Option(option.letter(), needsValue && value == null ? rest.next() : value);
     }
 
     private static LongOption find(String program, String name, List<LongOption> names) throws CommandFailure {
@@ -118,33 +103,29 @@ public record Getopt(List<Option> options, List<String> operands) {
         return candidates.get(0);
     }
 
-    private static int shortOptions(
-            String program, String letters, List<String> arguments, int index, List<Option> options)
+    private static List<Option> shortOptions(String program, String letters, String argument, Iterator<String> rest)
             throws CommandFailure {
-        String argument = arguments.get(index);
+        List<Option> options = new ArrayList<>();
         for (int i = 1; i < argument.length(); i++) {
             char letter = argument.charAt(i);
+            String attached = argument.substring(i + 1);
             if (letter == ':' || letters.indexOf(letter) < 0) {
                 throw new CommandFailure(
                         program + ": invalid option -- '" + Printable.of(String.valueOf(letter)) + "'");
             }
             if (!hasValue(letters, letter)) {
                 options.add(new Option(letter, null));
-            } else if (i + 1 < argument.length()) {
-                options.add(new Option(letter, argument.substring(i + 1)));
-                return index;
-            } else if (index + 1 == arguments.size()) {
+            } else if (attached.isEmpty() && !rest.hasNext()) {
                 throw new CommandFailure(program + ": option requires an argument -- '" + letter + "'");
             } else {
-                options.add(new Option(letter, arguments.get(index + 1)));
-                return index + 1;
+                options.add(new Option(letter, attached.isEmpty() ? rest.next() : attached));
+                break;
             }
         }
-        return index;
+        return options;
     }
 
     private static boolean hasValue(String letters, char letter) {
-        int at = letters.indexOf(letter);
-        return at >= 0 && at + 1 < letters.length() && letters.charAt(at + 1) == ':';
+        return letters.contains(letter + ":");
     }
 }

@@ -1,16 +1,18 @@
 package carousel.shell.internal.command;
 
+import carousel.api.CorosyncException;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for the node's responses, with a timeout. */
 public final class Responses {
-    /** The default timeout of a command. */
     public static final int TIMEOUT_SECONDS = 10;
 
     /** The timeout of a reload, which includes DNS lookups. */
@@ -43,12 +45,40 @@ public final class Responses {
     /** Waits for a future. A failure or timeout is thrown as a command failure. */
     public static <T> T await(CompletableFuture<T> future, int timeoutSeconds, String timeoutMessage)
             throws CommandFailure, InterruptedException {
+        return await(future, timeoutSeconds, timeoutMessage, Messages::of);
+    }
+
+    /** Waits for a future. If the node rejects the request, {@code rejectionMessage} words the command failure. */
+    public static <T> T await(
+            CompletableFuture<T> future,
+            int timeoutSeconds,
+            String timeoutMessage,
+            Function<CorosyncException, String> rejectionMessage)
+            throws CommandFailure, InterruptedException {
         try {
             return future.get(timeoutSeconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new CommandFailure(timeoutMessage);
         } catch (ExecutionException e) {
-            throw new CommandFailure(Messages.of(e.getCause() == null ? e : e.getCause()));
+            throw new CommandFailure(
+                    e.getCause() instanceof CorosyncException rejected
+                            ? rejectionMessage.apply(rejected)
+                            : Messages.of(e));
         }
+    }
+
+    /** Waits for data that a command can do without. Returns nothing on a failure or timeout. */
+    public static <T> Optional<T> optional(CompletableFuture<T> future, int timeoutSeconds)
+            throws InterruptedException {
+        try {
+            return Optional.of(future.get(timeoutSeconds, TimeUnit.SECONDS));
+        } catch (ExecutionException | TimeoutException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns Corosync's name for the reason of a rejection, such as {@code CS_ERR_ACCESS}. */
+    public static String errorName(CorosyncException rejected) {
+        return "CS_ERR_" + rejected.status().name();
     }
 }

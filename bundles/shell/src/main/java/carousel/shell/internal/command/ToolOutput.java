@@ -3,19 +3,13 @@ package carousel.shell.internal.command;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/**
- * The output streams of a tool.
- *
- * @param out standard output
- * @param err standard error
- */
+/** The standard output and standard error of a tool. */
 public record ToolOutput(PrintStream out, PrintStream err) {
     /** Returns the streams of the running Gogo command. */
     public static ToolOutput ofCommand() {
         return new ToolOutput(System.out, System.err);
     }
 
-    /** Prints a line to standard output. */
     public void line(String text) {
         print(out, text);
     }
@@ -25,12 +19,11 @@ public record ToolOutput(PrintStream out, PrintStream err) {
         write(out, text);
     }
 
-    /** Prints a line to standard error. */
     public void error(String text) {
         print(err, text);
     }
 
-    private static void print(PrintStream stream, String text) {
+    public static void print(PrintStream stream, String text) {
         write(stream, text + "\n");
     }
 

@@ -29,7 +29,6 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         service = {CpgCommand.class, GroupNames.class},
         property = {"osgi.command.scope=carousel", "osgi.command.function=cpg"})
 public final class CpgCommand implements GroupNames {
-    /** All sub-commands. */
     public static final List<String> SUB_COMMANDS = List.of("groups", "members", "join", "leave", "send", "watch");
 
     private static final String TIMEOUT_MESSAGE =
@@ -54,7 +53,7 @@ public final class CpgCommand implements GroupNames {
     /** Closes the group sessions of a departing CPG service, unless another service has already replaced it. */
     void unbindCpg(Cpg cpg) {
         GroupSessions current = sessions;
-        if (current != null && current.belongsTo(cpg)) {
+        if (current != null && current.cpg() == cpg) {
             sessions = null;
             current.close();
         }
@@ -68,58 +67,46 @@ public final class CpgCommand implements GroupNames {
         }
     }
 
-    /** Lists the groups. */
     @Descriptor("lists the process groups")
     public String cpg() throws CommandFailure, InterruptedException {
         return groups();
     }
 
-    /** Runs a sub-command. */
     @Descriptor("groups | members GROUP | join GROUP | leave GROUP | send GROUP TEXT... | watch GROUP [COUNT]:"
             + " lists, joins or leaves process groups, sends a message, or prints messages and membership changes")
     public @Nullable String cpg(
             @Descriptor("sub-command") String subCommand, @Descriptor("its arguments") String[] arguments)
             throws CommandFailure, InterruptedException {
-        return switch (subCommand) {
-            case "groups" -> {
-                requireArguments(subCommand, arguments, 0, 0, "");
-                yield groups();
-            }
-            case "members" -> {
-                requireArguments(subCommand, arguments, 1, 1, " GROUP");
-                yield members(arguments[0]);
-            }
-            case "join" -> {
-                requireArguments(subCommand, arguments, 1, 1, " GROUP");
-                yield sessions().join(arguments[0]);
-            }
-            case "leave" -> {
-                requireArguments(subCommand, arguments, 1, 1, " GROUP");
-                yield sessions().leave(arguments[0]);
-            }
-            case "send" -> {
-                requireArguments(subCommand, arguments, 2, Integer.MAX_VALUE, " GROUP TEXT...");
-                String text = String.join(" ", Arrays.asList(arguments).subList(1, arguments.length));
-                sessions().send(arguments[0], text);
-                yield null;
-            }
-            case "watch" -> {
-                requireArguments(subCommand, arguments, 1, 2, " GROUP [COUNT]");
-                long count = arguments.length == 2 ? count(arguments[1]) : Long.MAX_VALUE;
-                new GroupWatch(sessions().cpg(), arguments[0], count).run(System.out);
-                yield null;
-            }
+        String usage = switch (subCommand) {
+            case "groups" -> arguments.length == 0 ? null : "";
+            case "members", "join", "leave" -> arguments.length == 1 ? null : " GROUP";
+            case "send" -> arguments.length >= 2 ? null : " GROUP TEXT...";
+            case "watch" -> arguments.length == 1 || arguments.length == 2 ? null : " GROUP [COUNT]";
             default ->
                 throw new CommandFailure("Unknown sub-command " + Printable.of(subCommand)
                         + " of carousel:cpg. Use one of: " + String.join(", ", SUB_COMMANDS) + ".");
         };
-    }
-
-    private static void requireArguments(String subCommand, String[] arguments, int min, int max, String usage)
-            throws CommandFailure {
-        if (arguments.length < min || arguments.length > max) {
+        if (usage != null) {
             throw new CommandFailure("Usage: carousel:cpg " + subCommand + usage);
         }
+        return switch (subCommand) {
+            case "members" -> members(arguments[0]);
+            case "join" -> sessions().join(arguments[0]);
+            case "leave" -> sessions().leave(arguments[0]);
+            case "send" -> {
+                sessions()
+                        .send(
+                                arguments[0],
+                                String.join(" ", Arrays.asList(arguments).subList(1, arguments.length)));
+                yield null;
+            }
+            case "watch" -> {
+                long count = arguments.length == 2 ? count(arguments[1]) : Long.MAX_VALUE;
+                new GroupWatch(sessions().cpg(), arguments[0], count).run(System.out);
+                yield null;
+            }
+            default -> groups();
+        };
     }
 
     private static long count(String text) throws CommandFailure {

@@ -9,7 +9,6 @@ import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.text.Json.JsonObject;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -17,10 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Lists groups and members in the format of corosync-cpgtool(8). */
@@ -33,11 +28,7 @@ final class Cpgtool {
     private final ToolOutput output;
     private final Map<Integer, List<String>> addresses = new HashMap<>();
 
-    /**
-     * Prepares a run of the tool.
-     *
-     * @param cfg supplies the nodes' addresses; if null they are omitted
-     */
+    /** {@code cfg} supplies the nodes' addresses. If it is null, they are omitted. */
     Cpgtool(Cpg cpg, @Nullable Cfg cfg, ToolOutput output) {
         this.cpg = cpg;
         this.cfg = cfg;
@@ -114,26 +105,14 @@ final class Cpgtool {
 
     private List<String> addresses(int nodeId) throws InterruptedException {
         List<String> known = addresses.get(nodeId);
-        if (known == null) {
-            known = find(nodeId);
-            addresses.put(nodeId, known);
-        }
-        return known;
-    }
-
-    private List<String> find(int nodeId) throws InterruptedException {
-        Cfg service = cfg;
-        if (service == null) {
-            return List.of();
-        }
-        try {
-            CompletableFuture<List<InetAddress>> future = service.addresses(nodeId);
-            return future.get(Responses.TIMEOUT_SECONDS, TimeUnit.SECONDS).stream()
+        if (known == null && cfg != null) {
+            // The lookup fails for a node that is not in the local nodelist. Its members are still shown.
+            known = Responses.optional(cfg.addresses(nodeId), Responses.TIMEOUT_SECONDS).orElse(List.of()).stream()
                     .map(InetAddress::getHostAddress)
                     .toList();
-        } catch (ExecutionException | TimeoutException e) {
-            return List.of(); // the node is not in the local nodelist; its member is still shown
+            addresses.put(nodeId, known);
         }
+        return known == null ? List.of() : known;
     }
 
     /**
@@ -149,7 +128,7 @@ final class Cpgtool {
             } else if (code < FIRST_PRINTABLE || code > LAST_PRINTABLE) {
                 text.append(String.format(Locale.ROOT, "\\x%02X", code));
             } else {
-                text.append(new String(new byte[] {value}, StandardCharsets.US_ASCII));
+                text.append((char) value);
             }
         }
         return text.toString();

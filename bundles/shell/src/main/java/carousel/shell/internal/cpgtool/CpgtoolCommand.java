@@ -33,7 +33,6 @@ public final class CpgtoolCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Cfg cfg;
 
-    /** Runs the command. */
     @Descriptor(Usage.CPGTOOL)
     public void cpgtool(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         CpgtoolOptions options = CpgtoolOptions.parse(List.of(arguments));

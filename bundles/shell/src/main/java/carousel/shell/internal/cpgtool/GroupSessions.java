@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The groups that the shell has joined. There is one session per group, shared by all shell users. */
 final class GroupSessions implements AutoCloseable {
-    private static final String NOT_JOINED =
+    static final String NOT_JOINED =
             "Joining the group did not complete within " + Responses.TIMEOUT_SECONDS + " seconds.";
     private static final String NOT_SENT =
             "The ring did not accept the message within " + Responses.TIMEOUT_SECONDS + " seconds.";
@@ -32,10 +32,6 @@ final class GroupSessions implements AutoCloseable {
         return cpg;
     }
 
-    boolean belongsTo(Cpg other) {
-        return cpg == other;
-    }
-
     /** Joins a group and stays a member until {@link #leave}. */
     String join(String group) throws CommandFailure, InterruptedException {
         CpgSession session;
@@ -46,14 +42,11 @@ final class GroupSessions implements AutoCloseable {
             session = cpg.join(group, new Member(group));
             sessions.put(group, session);
         }
-        boolean joined = false;
         try {
             Responses.await(session.joined(), NOT_JOINED);
-            joined = true;
-        } finally {
-            if (!joined) {
-                forget(group, session);
-            }
+        } catch (CommandFailure | InterruptedException | RuntimeException e) {
+            forget(group, session);
+            throw e;
         }
         return "Joined " + Printable.of(group) + " as " + session.self() + ".";
     }
@@ -83,7 +76,7 @@ final class GroupSessions implements AutoCloseable {
             send(session, text);
             return;
         }
-        try (CpgSession temporary = cpg.join(group, new SendOnlyListener())) {
+        try (CpgSession temporary = cpg.join(group, (sender, message) -> {})) {
             send(temporary, text);
         }
     }
@@ -108,8 +101,8 @@ final class GroupSessions implements AutoCloseable {
         sessions.clear();
     }
 
-    /** Listens on a joined group, and forgets the group's session when that session ends. */
-    private final class Member extends SendOnlyListener {
+    /** Ignores a joined group's messages, and forgets the group's session when that session ends. */
+    private final class Member implements GroupListener {
         private final String group;
 
         Member(String group) {
@@ -117,16 +110,13 @@ final class GroupSessions implements AutoCloseable {
         }
 
         @Override
+        public void delivered(GroupMember sender, ByteBuffer message) {}
+
+        @Override
         public void sessionEnded(String reason) {
             synchronized (GroupSessions.this) {
                 sessions.remove(group);
             }
         }
-    }
-
-    /** Ignores received messages, for a group member that only sends. */
-    private static class SendOnlyListener implements GroupListener {
-        @Override
-        public void delivered(GroupMember sender, ByteBuffer message) {}
     }
 }

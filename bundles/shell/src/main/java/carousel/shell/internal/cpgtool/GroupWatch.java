@@ -8,6 +8,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.totem.RingId;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Responses;
+import carousel.shell.internal.command.ToolOutput;
 import carousel.text.Printable;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
@@ -34,11 +35,7 @@ final class GroupWatch implements GroupListener {
     private final BlockingQueue<Line> lines = new ArrayBlockingQueue<>(MAX_QUEUED_LINES);
     private final AtomicLong dropped = new AtomicLong();
 
-    /**
-     * Creates a watch.
-     *
-     * @param count the number of messages after which it stops
-     */
+    /** Creates a watch that stops after {@code count} messages. */
     GroupWatch(Cpg cpg, String group, long count) {
         this.cpg = cpg;
         this.group = group;
@@ -48,9 +45,7 @@ final class GroupWatch implements GroupListener {
     /** Joins the group and prints until {@code count} messages have arrived or the thread is interrupted. */
     void run(PrintStream out) throws CommandFailure, InterruptedException {
         try (CpgSession session = cpg.join(group, this)) {
-            Responses.await(
-                    session.joined(),
-                    "Joining the group did not complete within " + Responses.TIMEOUT_SECONDS + " seconds.");
+            Responses.await(session.joined(), GroupSessions.NOT_JOINED);
             long seen = 0;
             while (seen < count) {
                 Line line = lines.take();
@@ -59,18 +54,12 @@ final class GroupWatch implements GroupListener {
                 }
                 long lost = dropped.getAndSet(0);
                 if (lost > 0) {
-                    print(out, "(" + lost + " lines were dropped because the terminal is too slow)");
+                    ToolOutput.print(out, "(" + lost + " lines were dropped because the terminal is too slow)");
                 }
-                print(out, line.text);
+                ToolOutput.print(out, line.text);
                 seen += line.message ? 1 : 0;
             }
         }
-    }
-
-    /** Writes UTF-8, because the stream's own charset may not cover all characters in a message. */
-    private static void print(PrintStream out, String line) {
-        out.writeBytes((line + "\n").getBytes(StandardCharsets.UTF_8));
-        out.flush();
     }
 
     private void offer(Line line) {

@@ -7,7 +7,7 @@ import carousel.shell.internal.command.Usage;
 import carousel.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -33,11 +33,7 @@ final class Keygen {
     private final Path directory;
     private final ToolOutput output;
 
-    /**
-     * Prepares a run of the tool.
-     *
-     * @param directory the base directory for relative file names
-     */
+    /** Relative file names are resolved against {@code directory}. */
     Keygen(Path directory, ToolOutput output) {
         this.directory = directory;
         this.output = output;
@@ -108,22 +104,14 @@ final class Keygen {
         } catch (IOException | InvalidPathException e) {
             throw failure(NOT_CREATED, "Could not create " + keyFile, e);
         }
-        try {
+        try (file) {
             protect(path);
             output.line("Writing corosync key to " + Printable.of(keyFile) + ".");
-            ByteBuffer rest = ByteBuffer.wrap(key);
-            while (rest.hasRemaining()) {
-                file.write(rest);
+            try {
+                Channels.newOutputStream(file).write(key);
+            } catch (IOException e) {
+                throw failure(NOT_WRITTEN, "Could not write " + keyFile, e);
             }
-        } catch (IOException e) {
-            closeQuietly(file);
-            throw failure(NOT_WRITTEN, "Could not write " + keyFile, e);
-        } catch (CommandFailure e) {
-            closeQuietly(file);
-            throw e;
-        }
-        try {
-            file.close();
         } catch (IOException e) {
             throw failure(NOT_CLOSED, "Could not close " + keyFile, e);
         }
@@ -134,14 +122,6 @@ final class Keygen {
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("r--------"));
         } catch (IOException e) {
             throw failure(NOT_PROTECTED, "Failed to set key file permissions to 0400", e);
-        }
-    }
-
-    private static void closeQuietly(SeekableByteChannel file) {
-        try {
-            file.close();
-        } catch (IOException e) {
-            return; // report the earlier error instead of this one
         }
     }
 

@@ -16,7 +16,6 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
         service = KeygenCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=keygen"})
 public final class KeygenCommand {
-    /** Runs the command. */
     @Descriptor(Usage.KEYGEN)
     public void keygen(CommandSession session, @Descriptor("options") String[] arguments) throws CommandFailure {
         ToolOutput output = ToolOutput.ofCommand();

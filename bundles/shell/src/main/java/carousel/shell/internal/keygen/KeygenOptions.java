@@ -6,14 +6,7 @@ import carousel.shell.internal.command.Getopt.LongOption;
 import carousel.shell.internal.command.ToolOutput;
 import java.util.List;
 
-/**
- * The parsed options of corosync-keygen(8).
- *
- * @param usage {@code -h}
- * @param keyFile {@code -k}
- * @param randomFile {@code -r}
- * @param keySizeBytes {@code -s}
- */
+/** The options {@code -h}, {@code -k}, {@code -r} and {@code -s} of corosync-keygen(8). */
 record KeygenOptions(boolean usage, String keyFile, String randomFile, int keySizeBytes) {
     private static final String DEFAULT_KEY_FILE = "/etc/corosync/authkey";
     private static final String DEFAULT_RANDOM_FILE = "/dev/urandom";
@@ -28,11 +21,7 @@ record KeygenOptions(boolean usage, String keyFile, String randomFile, int keySi
             new LongOption("size", 's'),
             new LongOption("help", 'h'));
 
-    /**
-     * Parses the arguments and ignores operands.
-     *
-     * @param output receives the extra line that corosync-keygen prints for an invalid option
-     */
+    /** Ignores operands. For an invalid option, prints corosync-keygen's extra line to {@code output}. */
     static KeygenOptions parse(List<String> arguments, ToolOutput output) throws CommandFailure {
         String keyFile = DEFAULT_KEY_FILE;
         String randomFile = DEFAULT_RANDOM_FILE;

@@ -13,9 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -52,12 +49,14 @@ final class NodeNames {
     }
 
     /** Returns the node's first name or address, or with {@code -a} one for each link. */
-    List<String> of(int nodeId) throws CommandFailure, InterruptedException {
+    List<String> of(int nodeId) throws InterruptedException {
         String name = nodelist.get(nodeId);
         if (name != null && !format.addresses() && !format.allNames()) {
             return List.of(name);
         }
-        List<InetAddress> addresses = addresses(nodeId);
+        // The lookup fails for a member that was removed from the nodelist, which is then shown by its id alone.
+        List<InetAddress> addresses = Responses.optional(cfg.addresses(nodeId), Responses.TIMEOUT_SECONDS)
+                .orElse(List.of());
         List<String> names = new ArrayList<>();
         for (InetAddress address :
                 addresses.subList(0, Math.min(addresses.size(), format.allNames() ? Integer.MAX_VALUE : 1))) {
@@ -73,13 +72,5 @@ final class NodeNames {
             }
         }
         return names;
-    }
-
-    private List<InetAddress> addresses(int nodeId) throws CommandFailure, InterruptedException {
-        try {
-            return cfg.addresses(nodeId).get(Responses.TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            return List.of(); // a member that was removed from the nodelist is shown by its id
-        }
     }
 }

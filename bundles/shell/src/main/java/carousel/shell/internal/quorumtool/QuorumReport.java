@@ -24,13 +24,7 @@ record QuorumReport(
         QuorumState state,
         @Nullable VotequorumInfo votes,
         List<Node> nodes) {
-    /**
-     * A member.
-     *
-     * @param nodeId its id
-     * @param names its name or address, or one for each link
-     * @param votes null unless the provider is votequorum
-     */
+    /** A member, with one name or address, or one per link. The votes are null unless votequorum is in use. */
     record Node(int nodeId, List<String> names, @Nullable NodeVotes votes) {}
 
     /** Returns whether a quorum device is registered with this node. */

@@ -5,7 +5,6 @@ import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
 import carousel.api.quorum.NodeVotes;
-import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
 import carousel.api.quorum.Votequorum;
@@ -35,15 +34,13 @@ final class Quorumtool {
     private static final int NOT_QUORATE = 2;
 
     private final QuorumSources sources;
+
+    /** The version that {@code -V} prints. */
     private final String version;
+
     private final InstantSource clock;
     private final ToolOutput output;
 
-    /**
-     * Prepares a run of the tool.
-     *
-     * @param version the version that {@code -V} prints
-     */
     Quorumtool(QuorumSources sources, String version, InstantSource clock, ToolOutput output) {
         this.sources = sources;
         this.version = version;
@@ -94,13 +91,7 @@ final class Quorumtool {
             throw new CommandFailure("Quorum is not configured - cannot monitor");
         }
         Semaphore changes = new Semaphore(0);
-        QuorumListener listener = new QuorumListener() {
-            @Override
-            public void quorumChanged(QuorumState state) {
-                changes.release();
-            }
-        };
-        QuorumTrack track = sources.requiredQuorum().track(listener);
+        QuorumTrack track = sources.requiredQuorum().track(state -> changes.release());
         try {
             while (true) {
                 changes.acquire();
@@ -206,18 +197,12 @@ final class Quorumtool {
                 .node();
     }
 
-    private static <T> T await(CompletableFuture<T> future, Function<String, String> toMessage)
+    private static <T> T await(CompletableFuture<T> future, Function<String, String> message)
             throws CommandFailure, InterruptedException {
-        try {
-            return future.get(Responses.TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
-            throw new CommandFailure(toMessage.apply("CS_ERR_TIMEOUT"));
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof CorosyncException rejected) {
-                throw new CommandFailure(
-                        toMessage.apply("CS_ERR_" + rejected.status().name()));
-            }
-            throw new CommandFailure(Messages.of(e.getCause() == null ? e : e.getCause()));
-        }
+        return Responses.await(
+                future,
+                Responses.TIMEOUT_SECONDS,
+                message.apply("CS_ERR_TIMEOUT"),
+                message.compose(Responses::errorName));
     }
 }

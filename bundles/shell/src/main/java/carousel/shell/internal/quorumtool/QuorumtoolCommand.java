@@ -64,7 +64,6 @@ public final class QuorumtoolCommand {
         version = context.getBundle().getVersion().toString();
     }
 
-    /** Runs the command. */
     @Descriptor(Usage.QUORUMTOOL)
     public void quorumtool(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         ToolOutput output = ToolOutput.ofCommand();

@@ -20,8 +20,6 @@ record QuorumtoolOptions(
         Action action, Format format, long number, @Nullable Integer nodeId) {
     private static final char JSON = 'j'; // --json has no short form
     private static final List<LongOption> NAMES = List.of(new LongOption("json", JSON), new LongOption("help", 'h'));
-    private static final int MAX_DIGITS = 10;
-    private static final long MAX_NODE_ID = 0xffff_ffffL;
 
     enum Action {
         /** Shows quorum, votes and members. */
@@ -59,11 +57,7 @@ record QuorumtoolOptions(
     record Format(
             boolean hexadecimal, boolean addresses, boolean allNames, boolean parsable, Order order, boolean json) {}
 
-    /**
-     * Parses the arguments.
-     *
-     * @param output receives the usage if an option is invalid
-     */
+    /** Parses the arguments. Prints the usage to {@code output} if an option is invalid. */
     static QuorumtoolOptions parse(List<String> arguments, ToolOutput output) throws CommandFailure {
         Action action = Action.STATUS;
         boolean hexadecimal = false;
@@ -87,20 +81,16 @@ record QuorumtoolOptions(
                 case 'o' -> order = order(option.required());
                 case 'f' -> action = Action.UNREGISTER_DEVICE;
                 case 'e' -> {
-                    number = number(option.required(), 1, Integer.MAX_VALUE);
-                    require(number, "New expected votes value was not valid, try a positive number");
+                    number = option.number(
+                            1, Integer.MAX_VALUE, "New expected votes value was not valid, try a positive number");
                     action = Action.EXPECTED_VOTES;
                 }
                 case 'v' -> {
-                    number = number(option.required(), 0, Integer.MAX_VALUE);
-                    require(number, "New votes value was not valid, try a positive number or zero");
+                    number = option.number(
+                            0, Integer.MAX_VALUE, "New votes value was not valid, try a positive number or zero");
                     action = Action.VOTES;
                 }
-                case 'n' -> {
-                    long id = number(option.required(), 1, MAX_NODE_ID);
-                    require(id, "The nodeid was not valid, try a positive number");
-                    nodeId = (int) id;
-                }
+                case 'n' -> nodeId = option.nodeId();
                 default -> {
                     Action end = option.letter() == 'V' ? Action.VERSION : Action.USAGE;
                     return new QuorumtoolOptions(
@@ -130,20 +120,5 @@ record QuorumtoolOptions(
             default ->
                 throw new CommandFailure("Invalid ordering option. valid orders are a(address), i(node ID) or n(name)");
         };
-    }
-
-    /** Parses a number. Returns -1 if it is malformed or out of range. */
-    private static long number(String text, long min, long max) {
-        if (text.length() > MAX_DIGITS || !text.matches("[0-9]+")) {
-            return -1;
-        }
-        long number = Long.parseLong(text);
-        return number < min || number > max ? -1 : number;
-    }
-
-    private static void require(long number, String message) throws CommandFailure {
-        if (number < 0) {
-            throw new CommandFailure(message);
-        }
     }
 }

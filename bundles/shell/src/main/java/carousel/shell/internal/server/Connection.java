@@ -1,5 +1,6 @@
 package carousel.shell.internal.server;
 
+import carousel.api.process.DaemonThreads;
 import carousel.text.ShellFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,8 +31,8 @@ final class Connection implements Runnable {
 
     @Override
     public void run() {
-        Thread writing = daemon(writer, "carousel-shell-writer");
-        Thread running = daemon(runner, "carousel-shell-runner");
+        Thread writing = DaemonThreads.start("carousel-shell-writer", writer);
+        Thread running = DaemonThreads.start("carousel-shell-runner", runner);
         try {
             writer.send(ShellFrame.HELLO, hello.get());
             while (true) {
@@ -48,13 +49,6 @@ final class Connection implements Runnable {
             close();
             writing.interrupt();
         }
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
     }
 
     private void handle(ShellFrame frame) throws IOException, InterruptedException {

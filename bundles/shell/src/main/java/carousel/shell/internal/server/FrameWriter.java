@@ -32,7 +32,10 @@ final class FrameWriter implements Runnable {
 
     /** Queues a frame, blocking while the queue is full. Does nothing after {@link #stop}. */
     void send(char type, byte[] content, int offset, int length) throws InterruptedException {
-        put(new ShellFrame(type, ByteBuffer.wrap(content, offset, length)).encode());
+        ByteBuffer frame = new ShellFrame(type, ByteBuffer.wrap(content, offset, length)).encode();
+        while (open && !frames.offer(frame, 100, TimeUnit.MILLISECONDS)) {
+            // The client is slow. Keep waiting unless it disconnects.
+        }
     }
 
     /** Queues a frame of UTF-8 text, truncated to the maximum content length. */
@@ -41,19 +44,9 @@ final class FrameWriter implements Runnable {
         send(type, content, 0, Math.min(content.length, ShellFrame.MAX_PAYLOAD_BYTES));
     }
 
-    /** Queues a command's exit status. */
     void sendStatus(int status) throws InterruptedException {
-        send(
-                ShellFrame.STATUS,
-                ByteBuffer.allocate(Integer.BYTES).putInt(status).array(),
-                0,
-                Integer.BYTES);
-    }
-
-    private void put(ByteBuffer frame) throws InterruptedException {
-        while (open && !frames.offer(frame, 100, TimeUnit.MILLISECONDS)) {
-            // The client is slow. Keep waiting unless it disconnects.
-        }
+        byte[] content = ByteBuffer.allocate(Integer.BYTES).putInt(status).array();
+        send(ShellFrame.STATUS, content, 0, content.length);
     }
 
     /** Writes queued frames until {@link #stop} is called or the client disconnects. */

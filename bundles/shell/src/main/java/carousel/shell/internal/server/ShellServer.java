@@ -1,5 +1,6 @@
 package carousel.shell.internal.server;
 
+import carousel.api.process.DaemonThreads;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
@@ -25,11 +26,7 @@ final class ShellServer implements AutoCloseable {
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /**
-     * Starts listening immediately.
-     *
-     * @param hello supplies the greeting for each new client
-     */
+    /** Starts listening immediately. {@code hello} supplies the greeting for each new client. */
     ShellServer(Path state, CommandProcessor processor, Completer completer, Supplier<String> hello)
             throws IOException {
         this.processor = processor;
@@ -37,9 +34,7 @@ final class ShellServer implements AutoCloseable {
         this.hello = hello;
         this.socket = ShellSocket.open(state);
         this.peerCheck = new PeerCheck(socket.path());
-        Thread thread = new Thread(this::accept, "carousel-shell");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("carousel-shell", this::accept);
     }
 
     private void accept() {
@@ -77,9 +72,7 @@ final class ShellServer implements AutoCloseable {
             connections.remove(connection);
             return false;
         }
-        Thread thread = new Thread(() -> serve(connection), "carousel-shell-connection");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("carousel-shell-connection", () -> serve(connection));
         return true;
     }
 

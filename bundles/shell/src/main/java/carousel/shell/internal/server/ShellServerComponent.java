@@ -3,6 +3,7 @@ package carousel.shell.internal.server;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.shell.internal.cmapctl.KeyNames;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.cpgtool.GroupNames;
 import carousel.shell.internal.view.Framework;
 import carousel.shell.internal.view.LinkSelector;
@@ -11,9 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.felix.service.command.CommandProcessor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -41,7 +39,7 @@ public final class ShellServerComponent {
     private static final String SERVER_PROPERTY = "carousel.shell.server";
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
-    private static final int STATUS_TIMEOUT_MILLIS = 1000;
+    private static final int STATUS_TIMEOUT_SECONDS = 1;
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -64,7 +62,6 @@ public final class ShellServerComponent {
     private final @Nullable ShellServer server;
     private final String product;
 
-    /** Starts listening. */
     @Activate
     public ShellServerComponent(BundleContext context, @Reference CommandProcessor processor) throws IOException {
         product = "carousel " + context.getBundle().getVersion();
@@ -141,15 +138,10 @@ public final class ShellServerComponent {
 
     private Optional<NodeStatus> status() {
         Node running = node;
-        if (running == null) {
-            return Optional.empty();
-        }
         try {
-            return Optional.of(running.status().get(STATUS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
+            return running == null ? Optional.empty() : Responses.optional(running.status(), STATUS_TIMEOUT_SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.empty();
-        } catch (ExecutionException | TimeoutException e) {
             return Optional.empty();
         }
     }

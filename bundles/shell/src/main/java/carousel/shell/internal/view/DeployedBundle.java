@@ -6,6 +6,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /**
  * A bundle that was copied into the node's {@code deploy} directory or otherwise installed at run time.
@@ -34,21 +35,13 @@ record DeployedBundle(String name, String version, long id, String state, String
         if (bundles.isEmpty()) {
             return "";
         }
-        StringBuilder text = new StringBuilder("\n\nDeployed at run time:");
-        for (DeployedBundle bundle : bundles) {
-            text.append("\n  ")
-                    .append(bundle.name)
-                    .append(' ')
-                    .append(bundle.version)
-                    .append(" (bundle ")
-                    .append(bundle.id)
-                    .append(", ")
-                    .append(bundle.state)
-                    .append(") since ")
-                    .append(TIME.format(bundle.changedAt.atZone(zone)))
-                    .append(" from ")
-                    .append(bundle.from);
-        }
-        return text.toString();
+        return bundles.stream()
+                .map(bundle -> bundle.line(zone))
+                .collect(Collectors.joining("\n  ", "\n\nDeployed at run time:\n  ", ""));
+    }
+
+    private String line(ZoneId zone) {
+        return "%s %s (bundle %s, %s) since %s from %s"
+                .formatted(name, version, id, state, TIME.format(changedAt.atZone(zone)), from);
     }
 }

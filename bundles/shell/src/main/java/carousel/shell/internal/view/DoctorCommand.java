@@ -45,7 +45,6 @@ public final class DoctorCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Votequorum votequorum;
 
-    /** Runs the command. */
     @Descriptor(Usage.DOCTOR)
     public void doctor(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         run(arguments, ToolOutput.ofCommand());

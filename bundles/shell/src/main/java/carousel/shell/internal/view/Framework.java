@@ -18,6 +18,5 @@ public interface Framework {
         return List.of();
     }
 
-    /** Returns the symbolic names of all bundles. */
     List<String> bundleNames();
 }

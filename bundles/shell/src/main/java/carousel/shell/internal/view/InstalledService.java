@@ -1,15 +1,8 @@
 package carousel.shell.internal.view;
 
 /**
- * A cluster service of an installed bundle.
- *
- * @param id 0 to 63, or {@link #UNKNOWN}
- * @param name its name
- * @param description its name in the log; empty if unknown
- * @param bundle the symbolic name of its bundle
- * @param version the bundle's version
- * @param bundleId the bundle's id
- * @param registered whether its OSGi service is registered; if not, only its name and bundle are known
+ * A cluster service of an installed bundle. If its OSGi service is not registered, only its name and bundle are known:
+ * the id is then {@link #UNKNOWN}, and the description is empty.
  */
 record InstalledService(
         int id, String name, String description, String bundle, String version, long bundleId, boolean registered) {

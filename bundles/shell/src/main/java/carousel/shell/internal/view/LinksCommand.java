@@ -29,7 +29,6 @@ public final class LinksCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
 
-    /** Runs the command. */
     @Descriptor(Usage.LINKS)
     public String links(CommandSession session, @Descriptor("options, nodes, links") String[] arguments)
             throws CommandFailure, InterruptedException {

@@ -99,8 +99,7 @@ public final class OsgiFramework implements Framework {
                 context.ungetService(reference);
             }
         } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException(
-                    "The framework reported an invalid service filter, although none was" + " given.", e);
+            throw new IllegalStateException("The framework rejected a service query without a filter.", e);
         }
     }
 

@@ -3,15 +3,8 @@ package carousel.shell.internal.view;
 import java.util.Locale;
 
 /**
- * An extension that a bundle provides to the node.
- *
- * @param kind the extension point
- * @param name its name or model
- * @param bundle the symbolic name of its bundle
- * @param version the bundle's version
- * @param bundleId the bundle's id
- * @param state the bundle's state
- * @param registered whether its OSGi service is registered; if not, the provider cannot be used
+ * An extension that a bundle provides to the node, with the bundle's symbolic name, version, id and state. The provider
+ * can be used only if its OSGi service is registered.
  */
 record Provider(
         Kind kind, String name, String bundle, String version, long bundleId, String state, boolean registered) {

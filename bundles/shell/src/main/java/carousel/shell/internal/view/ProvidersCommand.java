@@ -8,6 +8,7 @@ import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,6 @@ public final class ProvidersCommand {
 
     private final Framework framework;
 
-    /** Creates the commands for the framework of this bundle. */
     @Activate
     public ProvidersCommand(BundleContext context) {
         this(new OsgiFramework(context));
@@ -44,7 +44,6 @@ public final class ProvidersCommand {
         this.framework = framework;
     }
 
-    /** Lists the providers of all installed bundles. */
     @Descriptor(Usage.PROVIDERS)
     public String providers(CommandSession session, @Descriptor("options") String[] arguments)
             throws CommandFailure, InterruptedException {
@@ -63,7 +62,6 @@ public final class ProvidersCommand {
                                 + DeployedBundle.text(framework.deployed(), ZoneId.systemDefault()));
     }
 
-    /** Lists only the cluster services, with their ids. */
     @Descriptor(Usage.SERVICES)
     public String services(CommandSession session, @Descriptor("options") String[] arguments)
             throws CommandFailure, InterruptedException {
@@ -79,17 +77,12 @@ public final class ProvidersCommand {
                                 .text(Screen.of(session).colours()));
     }
 
-    private String format(StatusFormatter text) throws CommandFailure, InterruptedException {
+    private String format(Function<@Nullable NodeStatus, String> text) throws CommandFailure, InterruptedException {
         Node running = node;
         if (running == null) {
             // Print the list anyway, as it may show why no node is running. Responses.status() then throws.
-            ToolOutput.ofCommand().line(text.of(null));
+            ToolOutput.ofCommand().line(text.apply(null));
         }
-        return text.of(Responses.status(running));
-    }
-
-    /** Formats output with the node's status, or without it if no node is running. */
-    private interface StatusFormatter {
-        String of(@Nullable NodeStatus status);
+        return text.apply(Responses.status(running));
     }
 }

@@ -43,11 +43,7 @@ final class ProvidersText {
 
     private ProvidersText() {}
 
-    /**
-     * Formats the providers as a table.
-     *
-     * @param status null if no node is running, in which case no provider is in use
-     */
+    /** Formats the providers as a table. {@code status} is null if no node is running. */
     static TextTable of(List<Provider> providers, @Nullable NodeStatus status) {
         TextTable table = new TextTable("KIND", "NAME", "BUNDLE", "VERSION", "ID", "STATE", "USE");
         for (Row row : rows(providers, status)) {
@@ -141,7 +137,6 @@ final class ProvidersText {
 
     /** Returns the model name from a description that consists of the name, a space and the settings. */
     private static String firstWord(String text) {
-        int blank = text.indexOf(' ');
-        return blank < 0 ? text : text.substring(0, blank);
+        return text.split(" ", 2)[0];
     }
 }

@@ -35,7 +35,6 @@ public final class QuarantineCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
 
-    /** Runs the command. */
     @Descriptor(Usage.QUARANTINE)
     public String quarantine(@Descriptor("options, release NODE") String[] arguments)
             throws CommandFailure, InterruptedException {

@@ -26,7 +26,6 @@ public final class RingCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
 
-    /** Runs the command. */
     @Descriptor(Usage.RING)
     public String ring(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         ViewOptions options = ViewOptions.parse("ring", arguments);

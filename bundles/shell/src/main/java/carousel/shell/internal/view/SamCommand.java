@@ -7,6 +7,7 @@ import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.Printable;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -34,7 +35,6 @@ public final class SamCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Sam sam;
 
-    /** Runs the command. */
     @Descriptor(Usage.SAM)
     public String sam(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         ViewOptions options = ViewOptions.parseWithOperands("sam", arguments);
@@ -56,18 +56,15 @@ public final class SamCommand {
         }
         String name = operands.get(1);
         return switch (operands.get(0)) {
-            case "start" -> {
-                Responses.await(service.start(name), TIMEOUT_MESSAGE);
-                yield name + " is started";
-            }
-            case "stop" -> {
-                Responses.await(service.stop(name), TIMEOUT_MESSAGE);
-                yield name + " is stopped";
-            }
-            default -> {
-                Responses.await(service.markFailed(name), TIMEOUT_MESSAGE);
-                yield name + " is marked as failed";
-            }
+            case "start" -> confirm(service.start(name), name + " is started");
+            case "stop" -> confirm(service.stop(name), name + " is stopped");
+            default -> confirm(service.markFailed(name), name + " is marked as failed");
         };
+    }
+
+    private static String confirm(CompletableFuture<Void> request, String confirmation)
+            throws CommandFailure, InterruptedException {
+        Responses.await(request, TIMEOUT_MESSAGE);
+        return confirmation;
     }
 }

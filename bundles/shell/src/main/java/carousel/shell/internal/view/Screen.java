@@ -2,13 +2,7 @@ package carousel.shell.internal.view;
 
 import org.apache.felix.service.command.CommandSession;
 
-/**
- * The caller's terminal, as the shell client describes it in session variables.
- *
- * @param rows 0 if the output is not a terminal
- * @param columns 0 if the output is not a terminal
- * @param colours whether to use colours
- */
+/** The caller's terminal, as the shell client describes it. The size is 0 if the output is not a terminal. */
 public record Screen(int rows, int columns, boolean colours) {
     /** Output to a file or pipe. */
     public static final Screen NONE = new Screen(0, 0, false);

@@ -6,13 +6,7 @@ import carousel.shell.internal.command.Getopt.LongOption;
 import carousel.text.Printable;
 import java.util.List;
 
-/**
- * The parsed options of a command that displays state.
- *
- * @param usage {@code -h}
- * @param json {@code --json}
- * @param operands the items to show, if the command takes any
- */
+/** The options {@code -h} and {@code --json} of a command that displays state, and the items to show. */
 record ViewOptions(boolean usage, boolean json, List<String> operands) {
     private static final char JSON = 'j'; // --json has no short form
     private static final List<LongOption> NAMES = List.of(new LongOption("json", JSON), new LongOption("help", 'h'));

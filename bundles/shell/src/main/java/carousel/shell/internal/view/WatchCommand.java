@@ -43,7 +43,6 @@ public final class WatchCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Votequorum votequorum;
 
-    /** Runs the command. */
     @Descriptor(Usage.WATCH)
     public void watch(CommandSession session, @Descriptor("options") String[] arguments)
             throws CommandFailure, InterruptedException {

@@ -7,14 +7,7 @@ import carousel.text.Printable;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * The parsed options of {@code carousel:watch}.
- *
- * @param usage {@code -h}
- * @param json {@code --json}
- * @param interval {@code --interval}
- * @param count {@code --count}: the number of intervals after which the command exits
- */
+/** The options of {@code carousel:watch}. The command exits after {@code count} intervals. */
 record WatchOptions(boolean usage, boolean json, Duration interval, long count) {
     private static final char JSON = 'j'; // The help shows only the long forms of these three options.
     private static final char INTERVAL = 'i';

@@ -27,14 +27,7 @@ final class WatchText {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
     private static final String LOOPBACK = "loopback";
 
-    /**
-     * The data for one page.
-     *
-     * @param time the wall-clock time of the snapshot
-     * @param nanos the monotonic time of the snapshot
-     * @param status the node's status
-     * @param quorum null if there is no quorum service
-     */
+    /** The data for one page, with its wall-clock and monotonic times. The quorum is null without its service. */
     record Snapshot(
             Instant time,
             long nanos,
@@ -65,12 +58,7 @@ final class WatchText {
         this.colours = colours;
     }
 
-    /**
-     * Returns the lines of the page.
-     *
-     * @param before the previous snapshot, for computing rates; null for the first page
-     * @param zone the time zone for the displayed time
-     */
+    /** Returns the lines of the page. Rates are computed from {@code before}, which is null for the first page. */
     static List<String> page(Snapshot now, @Nullable Snapshot before, ZoneId zone, boolean colours) {
         return new WatchText(now, before, colours).lines(zone);
     }
