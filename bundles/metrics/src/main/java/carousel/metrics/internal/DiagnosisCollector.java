@@ -1,6 +1,8 @@
 package carousel.metrics.internal;
 
-import static carousel.metrics.internal.QuorumCollector.point;
+import static carousel.metrics.internal.Snapshots.count;
+import static carousel.metrics.internal.Snapshots.gauge;
+import static carousel.metrics.internal.Snapshots.point;
 
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.Finding;
@@ -13,9 +15,7 @@ import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.NodeFault;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.HashMap;
@@ -42,9 +42,7 @@ final class DiagnosisCollector implements MultiCollector {
                 faults(diagnosis.findings()),
                 loss(diagnosis),
                 events(failover),
-                GaugeSnapshot.builder()
-                        .name("carousel_fast_failover")
-                        .help("1 if this ring uses fast failover, 0 if it uses Corosync's timing")
+                gauge("carousel_fast_failover", "1 if this ring uses fast failover, 0 if it uses Corosync's timing")
                         .dataPoint(point(Labels.EMPTY, failover.mode() == FailoverStatus.Mode.FAST ? 1 : 0))
                         .build(),
                 CounterSnapshot.builder()
@@ -75,17 +73,16 @@ final class DiagnosisCollector implements MultiCollector {
                 paths.merge(labels, Math.max(1, peers.size()), Integer::sum);
             }
         }
-        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder()
-                .name("carousel_fault")
-                .help("Current faults; the value is the number of affected network paths, or 1 for other faults");
+        GaugeSnapshot.Builder gauge = gauge(
+                "carousel_fault",
+                "Current faults; the value is the number of affected network paths, or 1 for other faults");
         paths.forEach((labels, count) -> gauge.dataPoint(point(labels, count)));
         return gauge.build();
     }
 
     private static GaugeSnapshot loss(Diagnosis diagnosis) {
-        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder()
-                .name("carousel_link_loss_ratio")
-                .help("Share of recent heartbeats that were lost on a working link");
+        GaugeSnapshot.Builder gauge =
+                gauge("carousel_link_loss_ratio", "Share of recent heartbeats that were lost on a working link");
         List<PeerReport> peers = diagnosis.currentReports().stream()
                 .filter(report -> report.nodeId() == diagnosis.localNodeId())
                 .findFirst()
@@ -94,14 +91,9 @@ final class DiagnosisCollector implements MultiCollector {
         for (PeerReport peer : peers) {
             for (PathReport link : peer.links()) {
                 if (link.state() == PathState.UP) {
-                    gauge.dataPoint(GaugeDataPointSnapshot.builder()
-                            .labels(Labels.of(
-                                    "node",
-                                    Integer.toUnsignedString(peer.nodeId()),
-                                    "link",
-                                    String.valueOf(link.linkNumber())))
-                            .value(link.lossPercent() / 100.0)
-                            .build());
+                    String peerId = Integer.toUnsignedString(peer.nodeId());
+                    Labels labels = Labels.of("node", peerId, "link", String.valueOf(link.linkNumber()));
+                    gauge.dataPoint(point(labels, link.lossPercent() / 100.0));
                 }
             }
         }
@@ -118,12 +110,5 @@ final class DiagnosisCollector implements MultiCollector {
                     failover.faultCounts().getOrDefault(kind, 0L)));
         }
         return counter.build();
-    }
-
-    private static CounterDataPointSnapshot count(Labels labels, long value) {
-        return CounterDataPointSnapshot.builder()
-                .labels(labels)
-                .value((double) value)
-                .build();
     }
 }

@@ -1,6 +1,7 @@
 package carousel.metrics.internal;
 
-import static carousel.metrics.internal.QuorumCollector.point;
+import static carousel.metrics.internal.Snapshots.gauge;
+import static carousel.metrics.internal.Snapshots.point;
 
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
@@ -70,10 +71,6 @@ final class HaClusterCollector implements MultiCollector {
             }
         }
         return snapshots.build();
-    }
-
-    private static GaugeSnapshot.Builder gauge(String name, String help) {
-        return GaugeSnapshot.builder().name(name).help(help);
     }
 
     private static GaugeSnapshot votes(VotequorumInfo info) {

@@ -1,7 +1,5 @@
 package carousel.metrics.internal;
 
-import static carousel.api.cmap.CmapMap.STATS;
-
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.List;
 import java.util.Map;
@@ -98,18 +96,15 @@ final class MaglevMetrics {
                     "Packets lost to receive overruns or send failures",
                     "direction"),
             counter(IO + "batches", "batches", "Batches of packets read"),
-            gauge(
-                    PREFIX + "epoch",
-                    "epoch",
-                    "Number of changes to the load balancer's state that the nodes have agreed on"));
+            gauge(PREFIX + "epoch", "epoch", "Version of the load balancers' shared state; rises with each change"));
 
     private MaglevMetrics() {}
 
     private static MetricRule counter(String key, String name, String help, String... labels) {
-        return MetricRule.counter(STATS, key, "carousel_maglev_" + name, help, labels);
+        return MetricRule.counter(key, "carousel_maglev_" + name, help, labels);
     }
 
     private static MetricRule gauge(String key, String name, String help, String... labels) {
-        return MetricRule.gauge(STATS, key, "carousel_maglev_" + name, help, labels);
+        return MetricRule.gauge(key, "carousel_maglev_" + name, help, labels);
     }
 }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A rule that turns matching map keys into one metric.
  *
- * @param map the map that has the keys
  * @param key must match the whole key; its groups are the label values
  * @param kind the metric type
  * @param name the Prometheus name, without the unit and {@code _total}
@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param stringValues the numeric value of each string, for keys with string values
  */
 record MetricRule(
-        CmapMap map,
         Pattern key,
         Kind kind,
         String name,
@@ -38,20 +37,32 @@ record MetricRule(
         GAUGE
     }
 
-    static MetricRule counter(CmapMap map, String key, String name, String help, String... labels) {
-        return new MetricRule(map, Pattern.compile(key), Kind.COUNTER, name, null, 1, help, List.of(labels), Map.of());
+    static MetricRule counter(String key, String name, String help, String... labels) {
+        return new MetricRule(Pattern.compile(key), Kind.COUNTER, name, null, 1, help, List.of(labels), Map.of());
     }
 
-    static MetricRule gauge(CmapMap map, String key, String name, String help, String... labels) {
-        return new MetricRule(map, Pattern.compile(key), Kind.GAUGE, name, null, 1, help, List.of(labels), Map.of());
+    static MetricRule gauge(String key, String name, String help, String... labels) {
+        return new MetricRule(Pattern.compile(key), Kind.GAUGE, name, null, 1, help, List.of(labels), Map.of());
+    }
+
+    /** Returns the map that has the keys. Only the statistics map has keys that start with "stats". */
+    CmapMap map() {
+        return key.pattern().startsWith("stats") ? CmapMap.STATS : CmapMap.ICMAP;
+    }
+
+    /** Returns this rule for keys with a prefix, whose groups are the values of the first labels. */
+    MetricRule under(String prefix, String... firstLabels) {
+        List<String> all =
+                Stream.concat(Stream.of(firstLabels), labels.stream()).toList();
+        return new MetricRule(Pattern.compile(prefix + key), kind, name, unit, perUnit, help, all, stringValues);
     }
 
     MetricRule in(Unit newUnit, double newPerUnit) {
-        return new MetricRule(map, key, kind, name, newUnit, newPerUnit, help, labels, stringValues);
+        return new MetricRule(key, kind, name, newUnit, newPerUnit, help, labels, stringValues);
     }
 
     MetricRule withStringValues(Map<String, Double> newStringValues) {
-        return new MetricRule(map, key, kind, name, unit, perUnit, help, labels, newStringValues);
+        return new MetricRule(key, kind, name, unit, perUnit, help, labels, newStringValues);
     }
 
     /** Returns the labels for a key, or null if the rule does not match it. */

@@ -1,7 +1,7 @@
 package carousel.metrics.internal;
 
-import static carousel.api.cmap.CmapMap.ICMAP;
-import static carousel.api.cmap.CmapMap.STATS;
+import static carousel.metrics.internal.MetricRule.counter;
+import static carousel.metrics.internal.MetricRule.gauge;
 
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
@@ -38,240 +38,147 @@ final class MetricTable {
     private static final String DIRECTION = "direction";
 
     private static final List<MetricRule> RULES = List.of(
-            MetricRule.counter(
-                    STATS,
+            counter(
                     SRP + "(?:orf_)?(\\w+?)_(tx|rx)",
                     "corosync_totem_messages",
                     "Ring protocol messages by type; the sent (tx) count excludes forwarded tokens",
                     "type",
                     DIRECTION),
-            MetricRule.counter(
-                    STATS,
-                    SRP + "mcast_retx",
-                    "corosync_totem_retransmissions",
-                    "Messages retransmitted for other members"),
-            MetricRule.counter(
-                    STATS,
+            counter(SRP + "mcast_retx", "corosync_totem_retransmissions", "Messages retransmitted for other members"),
+            counter(
                     SRP + "(operational|gather|commit|recovery)_entered",
                     "corosync_totem_state_entered",
                     "Transitions into each membership protocol state",
                     "state"),
-            MetricRule.counter(
-                    STATS,
+            counter(
                     SRP + "(operational|gather|commit|recovery)_token_lost",
                     "corosync_totem_token_lost",
                     "Token timeouts, by membership protocol state",
                     "state"),
-            MetricRule.counter(
-                    STATS,
+            counter(
                     SRP + "consensus_timeouts",
                     "corosync_totem_consensus_timeouts",
                     "Timeouts while agreeing on a new membership"),
-            MetricRule.counter(
-                    STATS,
-                    SRP + "rx_msg_dropped",
-                    "corosync_totem_messages_dropped",
-                    "Malformed messages that were dropped"),
-            MetricRule.gauge(
-                            STATS,
+            counter(SRP + "rx_msg_dropped", "corosync_totem_messages_dropped", "Malformed messages that were dropped"),
+            gauge(
                             SRP + "time_since_token_last_received",
                             "corosync_totem_token_age",
                             "Time since the token was last received")
                     .in(Unit.SECONDS, MILLIS),
-            MetricRule.gauge(STATS, SRP + "mtt_rx_token", "corosync_totem_token_rotation", "Mean token rotation time")
+            gauge(SRP + "mtt_rx_token", "corosync_totem_token_rotation", "Mean token rotation time")
                     .in(Unit.SECONDS, MILLIS),
-            MetricRule.gauge(
-                            STATS,
-                            SRP + "avg_token_workload",
-                            "corosync_totem_token_hold",
-                            "Mean time that this node holds the token")
+            gauge(SRP + "avg_token_workload", "corosync_totem_token_hold", "Mean time that this node holds the token")
                     .in(Unit.SECONDS, MILLIS),
-            MetricRule.gauge(
-                    STATS,
-                    SRP + "avg_backlog_calc",
-                    "corosync_totem_backlog",
-                    "Mean number of messages waiting for the token"),
-            MetricRule.gauge(
-                    STATS,
+            gauge(SRP + "avg_backlog_calc", "corosync_totem_backlog", "Mean number of messages waiting for the token"),
+            gauge(
                     SRP + "continuous_gather",
                     "corosync_totem_continuous_gather",
                     "Consecutive attempts to agree on a membership (gather rounds) that formed no ring"),
-            MetricRule.gauge(
-                    STATS,
+            gauge(
                     SRP + "continuous_sendmsg_failures",
                     "corosync_totem_continuous_send_failures",
                     "Consecutive send failures"),
-            MetricRule.gauge(
-                    STATS,
+            gauge(
                     SRP + "firewall_enabled_or_nic_failure",
                     "corosync_totem_firewall_or_nic_failure",
                     "1 if the node repeatedly fails to form a ring"),
-            MetricRule.gauge(
-                    STATS,
+            gauge(
                     "stats\\.pg\\.msg_queue_avail",
                     "corosync_totem_queue_free",
                     "Free capacity of the send queue, in messages"),
-            MetricRule.gauge(
-                    STATS,
+            gauge(
                     "stats\\.pg\\.msg_reserved",
                     "corosync_totem_queue_reserved",
-                    "Reserved capacity of the send queue, in messages"),
-            MetricRule.gauge(
-                    STATS,
-                    LINK + "enabled",
-                    "corosync_knet_link_enabled",
-                    "1 if the link is configured and enabled",
-                    "node",
-                    "link"),
-            MetricRule.gauge(
-                    STATS,
-                    LINK + "connected",
-                    "corosync_knet_link_connected",
-                    "1 if the peer responds on the link",
-                    "node",
-                    "link"),
-            MetricRule.gauge(
-                            STATS,
-                            LINK + "mtu",
-                            "corosync_knet_link_mtu",
-                            "Maximum payload of a packet",
-                            "node",
-                            "link")
+                    "Messages that are waiting in the send queue"),
+            perLink(gauge("enabled", "corosync_knet_link_enabled", "1 if the link is configured and enabled")),
+            perLink(gauge("connected", "corosync_knet_link_connected", "1 if the peer responds on the link")),
+            perLink(gauge("mtu", "corosync_knet_link_mtu", "Maximum payload of a packet"))
                     .in(Unit.BYTES, 1),
-            MetricRule.gauge(
-                            STATS,
-                            LINK + "latency_ave",
-                            "corosync_knet_link_latency",
-                            "Running mean of the round-trip time",
-                            "node",
-                            "link")
+            perLink(gauge("latency_ave", "corosync_knet_link_latency", "Running mean of the round-trip time"))
                     .in(Unit.SECONDS, MICROS),
-            MetricRule.gauge(
-                            STATS,
-                            LINK + "latency_min",
+            perLink(gauge(
+                            "latency_min",
                             "corosync_knet_link_latency_min",
-                            "Lowest value that the link's mean round-trip time has reached",
-                            "node",
-                            "link")
+                            "Lowest value that the link's mean round-trip time has reached"))
                     .in(Unit.SECONDS, MICROS),
-            MetricRule.gauge(
-                            STATS,
-                            LINK + "latency_max",
+            perLink(gauge(
+                            "latency_max",
                             "corosync_knet_link_latency_max",
-                            "Highest value that the link's mean round-trip time has reached",
-                            "node",
-                            "link")
+                            "Highest value that the link's mean round-trip time has reached"))
                     .in(Unit.SECONDS, MICROS),
-            MetricRule.gauge(
-                    STATS,
-                    LINK + "latency_samples",
+            perLink(gauge(
+                    "latency_samples",
                     "corosync_knet_link_latency_samples",
-                    "Number of measurements in the link's mean round-trip time",
-                    "node",
-                    "link"),
-            MetricRule.counter(
-                    STATS,
-                    LINK + "(up|down)_count",
-                    "corosync_knet_link_changes",
-                    "Transitions of the link to up or down",
-                    "node",
-                    "link",
-                    "to"),
-            MetricRule.counter(
-                    STATS,
-                    LINK + "(tx|rx)_(data|ping|pong|pmtu)_packets",
+                    "Number of measurements in the link's mean round-trip time")),
+            perLink(counter(
+                    "(up|down)_count", "corosync_knet_link_changes", "Transitions of the link to up or down", "to")),
+            perLink(counter(
+                    "(tx|rx)_(data|ping|pong|pmtu)_packets",
                     "corosync_knet_link_packets",
                     "Packets by type",
-                    "node",
-                    "link",
                     DIRECTION,
-                    "type"),
-            MetricRule.counter(
-                            STATS,
-                            LINK + "(tx|rx)_(data|ping|pong|pmtu)_bytes",
+                    "type")),
+            perLink(counter(
+                            "(tx|rx)_(data|ping|pong|pmtu)_bytes",
                             "corosync_knet_link",
                             "Bytes on the link by packet type; only sent (tx) bytes include encryption overhead",
-                            "node",
-                            "link",
                             DIRECTION,
-                            "type")
+                            "type"))
                     .in(Unit.BYTES, 1),
-            MetricRule.counter(
-                    STATS,
-                    LINK + "tx_(data|ping|pong|pmtu)_errors",
+            perLink(counter(
+                    "tx_(data|ping|pong|pmtu)_errors",
                     "corosync_knet_link_send_errors",
                     "Packets that could not be sent",
-                    "node",
-                    "link",
-                    "type"),
-            MetricRule.counter(
-                    STATS,
-                    LINK + "tx_(data|ping|pong|pmtu)_retries",
+                    "type")),
+            perLink(counter(
+                    "tx_(data|ping|pong|pmtu)_retries",
                     "corosync_knet_link_send_retries",
                     "Retried attempts to send a packet",
-                    "node",
-                    "link",
-                    "type"),
-            MetricRule.counter(
-                    STATS,
+                    "type")),
+            counter(
                     HANDLE + "(tx|rx)_(compressed|uncompressed|crypt)_packets",
                     "corosync_knet_packets",
                     "Packets that were compressed, left uncompressed or encrypted",
                     DIRECTION,
                     "kind"),
-            MetricRule.counter(
-                            STATS,
+            counter(
                             HANDLE + "(tx|rx)_compressed_original_bytes",
                             "corosync_knet_compression_original",
                             "Bytes before compression",
                             DIRECTION)
                     .in(Unit.BYTES, 1),
-            MetricRule.counter(
-                            STATS,
+            counter(
                             HANDLE + "(tx|rx)_compressed_size_bytes",
                             "corosync_knet_compression_compressed",
                             "Bytes after compression",
                             DIRECTION)
                     .in(Unit.BYTES, 1),
-            MetricRule.counter(
-                            STATS,
-                            HANDLE + "tx_crypt_byte_overhead",
-                            "corosync_knet_crypto_overhead",
-                            "Bytes added by encryption")
+            counter(HANDLE + "tx_crypt_byte_overhead", "corosync_knet_crypto_overhead", "Bytes added by encryption")
                     .in(Unit.BYTES, 1),
-            MetricRule.gauge(
-                            STATS,
+            gauge(
                             HANDLE + "(tx|rx)_(compress|crypt)_time_ave",
                             "corosync_knet_work",
                             "Mean compression or encryption time per packet",
                             DIRECTION,
                             "kind")
                     .in(Unit.SECONDS, NANOS),
-            MetricRule.gauge(
-                            STATS,
+            gauge(
                             HANDLE + "(tx|rx)_(compress|crypt)_time_min",
                             "corosync_knet_work_min",
                             "Minimum compression or encryption time per packet",
                             DIRECTION,
                             "kind")
                     .in(Unit.SECONDS, NANOS),
-            MetricRule.gauge(
-                            STATS,
+            gauge(
                             HANDLE + "(tx|rx)_(compress|crypt)_time_max",
                             "corosync_knet_work_max",
                             "Maximum compression or encryption time per packet",
                             DIRECTION,
                             "kind")
                     .in(Unit.SECONDS, NANOS),
-            MetricRule.gauge(
-                    STATS, "stats\\.ipcs\\.global\\.active", "corosync_ipc_connections", "Open client connections"),
-            MetricRule.counter(
-                    STATS,
-                    "stats\\.ipcs\\.global\\.closed",
-                    "corosync_ipc_connections_closed",
-                    "Closed client connections"),
-            MetricRule.gauge(
-                            STATS,
+            gauge("stats\\.ipcs\\.global\\.active", "corosync_ipc_connections", "Open client connections"),
+            counter("stats\\.ipcs\\.global\\.closed", "corosync_ipc_connections_closed", "Closed client connections"),
+            gauge(
                             "stats\\.sam\\.(.+)\\.state",
                             "carousel_sam_running",
                             "1 if the supervised application is running",
@@ -284,57 +191,42 @@ final class MetricTable {
                             "pausing", 0.0,
                             "stopping", 0.0,
                             "failed", 0.0)),
-            MetricRule.counter(
-                    STATS,
+            counter(
                     "stats\\.sam\\.(.+)\\.restarts",
                     "carousel_sam_restarts",
                     "Restarts of the application after a failure",
                     "application"),
-            MetricRule.counter(
-                    ICMAP,
+            counter(
                     "runtime\\.services\\.(\\w+)\\.(\\d+)\\.(tx|rx)",
                     "corosync_service_messages",
                     "Ring messages by service and message type (function number)",
                     "service",
                     "function",
                     DIRECTION),
-            MetricRule.gauge(
-                            ICMAP,
+            gauge(
                             "runtime\\.members\\.(\\d+)\\.status",
                             "corosync_member_joined",
                             "1 if the node in the label is in the local node's ring, 0 if it has left",
                             "node")
                     .withStringValues(Map.of("joined", 1.0, "left", 0.0)),
-            MetricRule.counter(
-                    ICMAP,
+            counter(
                     "runtime\\.members\\.(\\d+)\\.join_count",
                     "corosync_member_joins",
                     "Number of times the node in the label has joined the local node's ring",
                     "node"),
-            MetricRule.gauge(ICMAP, VOTES + "this_node_id", "corosync_node_id", "Id of this node"),
-            MetricRule.gauge(ICMAP, VOTES + "two_node", "corosync_votequorum_two_node", "1 if two_node is in effect"),
-            MetricRule.gauge(
-                    ICMAP,
+            gauge(VOTES + "this_node_id", "corosync_node_id", "Id of this node"),
+            gauge(VOTES + "two_node", "corosync_votequorum_two_node", "1 if two_node is in effect"),
+            gauge(
                     VOTES + "wait_for_all_status",
                     "corosync_votequorum_waits_for_all",
                     "1 while wait_for_all withholds quorum"),
-            MetricRule.gauge(
-                    ICMAP,
-                    VOTES + "lowest_node_id",
-                    "corosync_votequorum_lowest_node_id",
-                    "Lowest id among the members"),
-            MetricRule.gauge(
-                    ICMAP,
-                    VOTES + "highest_node_id",
-                    "corosync_votequorum_highest_node_id",
-                    "Highest id among the members"),
-            MetricRule.gauge(
-                    ICMAP,
+            gauge(VOTES + "lowest_node_id", "corosync_votequorum_lowest_node_id", "Lowest id among the members"),
+            gauge(VOTES + "highest_node_id", "corosync_votequorum_highest_node_id", "Highest id among the members"),
+            gauge(
                     VOTES + "ev_barrier",
                     "corosync_votequorum_expected_votes_barrier",
-                    "Lower bound of the expected votes"),
-            MetricRule.gauge(
-                    ICMAP,
+                    "Configured expected votes, the minimum for allow_downscale"),
+            gauge(
                     "quorum\\.expected_votes",
                     "corosync_votequorum_expected_votes_configured",
                     "Value of quorum.expected_votes"));
@@ -343,6 +235,11 @@ final class MetricTable {
             Stream.concat(RULES.stream(), MaglevMetrics.RULES.stream()).toList();
 
     private MetricTable() {}
+
+    /** Applies a rule for the last part of a key to every link, and adds the labels that identify the link. */
+    private static MetricRule perLink(MetricRule rule) {
+        return rule.under(LINK, "node", "link");
+    }
 
     /** Returns the metrics for a map's current entries, in table order. */
     static List<MetricSnapshot> snapshots(CmapMap map, Map<String, CmapValue> entries) {
@@ -369,16 +266,8 @@ final class MetricTable {
             }
             double value = number / rule.perUnit();
             switch (rule.kind()) {
-                case COUNTER ->
-                    counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
-                            .labels(labels)
-                            .value(value)
-                            .build());
-                case GAUGE ->
-                    gauge.dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                            .labels(labels)
-                            .value(value)
-                            .build());
+                case COUNTER -> counter.dataPoint(Snapshots.count(labels, value));
+                case GAUGE -> gauge.dataPoint(Snapshots.point(labels, value));
             }
         }
         MetricSnapshot.Builder<?> builder = switch (rule.kind()) {

@@ -15,12 +15,7 @@ final class NodeQueries {
 
     private NodeQueries() {}
 
-    /**
-     * Waits for the result.
-     *
-     * @param subject the name of the requested data, for the log
-     * @return null on failure or timeout, for example if no node is running or it lacks the data
-     */
+    /** Returns the result, or null on a failure or timeout. {@code subject} names the data in the log. */
     static <T> @Nullable T await(CompletableFuture<T> future, String subject) {
         try {
             return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);

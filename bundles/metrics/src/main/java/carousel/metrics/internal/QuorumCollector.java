@@ -1,10 +1,12 @@
 package carousel.metrics.internal;
 
+import static carousel.metrics.internal.Snapshots.gauge;
+import static carousel.metrics.internal.Snapshots.point;
+
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
 import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.function.Supplier;
@@ -30,30 +32,20 @@ final class QuorumCollector implements MultiCollector {
         MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
         Quorum present = quorum.get();
         if (present != null) {
-            snapshots.metricSnapshot(GaugeSnapshot.builder()
-                    .name("corosync_quorate")
-                    .help("1 if this node is quorate")
+            snapshots.metricSnapshot(gauge("corosync_quorate", "1 if this node is quorate")
                     .dataPoint(point(Labels.EMPTY, present.state().quorate() ? 1 : 0))
                     .build());
         }
         Votequorum votes = votequorum.get();
         VotequorumInfo info = votes == null ? null : NodeQueries.await(votes.info(0), "votes");
         if (info != null) {
-            snapshots.metricSnapshot(GaugeSnapshot.builder()
-                    .name("corosync_quorum_votes")
-                    .help("Votes that are expected, present, and needed for quorum")
-                    .dataPoint(point(Labels.of(KIND, "expected"), info.highestExpected()))
-                    .dataPoint(point(Labels.of(KIND, "present"), info.totalVotes()))
-                    .dataPoint(point(Labels.of(KIND, "needed"), info.quorum()))
-                    .build());
+            snapshots.metricSnapshot(
+                    gauge("corosync_quorum_votes", "Votes that are expected, present, and needed for quorum")
+                            .dataPoint(point(Labels.of(KIND, "expected"), info.highestExpected()))
+                            .dataPoint(point(Labels.of(KIND, "present"), info.totalVotes()))
+                            .dataPoint(point(Labels.of(KIND, "needed"), info.quorum()))
+                            .build());
         }
         return snapshots.build();
-    }
-
-    static GaugeSnapshot.GaugeDataPointSnapshot point(Labels labels, long value) {
-        return GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                .labels(labels)
-                .value((double) value)
-                .build();
     }
 }

@@ -5,12 +5,14 @@ import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.CmapValue.DecimalValue;
 import carousel.api.cmap.CmapValue.IntegerValue;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import javax.management.Attribute;
 import javax.management.AttributeList;
 import javax.management.AttributeNotFoundException;
@@ -26,6 +28,7 @@ import javax.management.ReflectionException;
  */
 final class StatisticsBean implements DynamicMBean {
     private static final long TIMEOUT_SECONDS = 5;
+    private static final Pattern WORD_START = Pattern.compile("(?:^|[_.])+([a-z]?)");
 
     private final Cmap cmap;
     private final String prefix;
@@ -49,17 +52,9 @@ final class StatisticsBean implements DynamicMBean {
     }
 
     private String attributeName(String key) {
-        StringBuilder name = new StringBuilder();
-        boolean first = true;
-        for (char c : key.substring(prefix.length()).toCharArray()) {
-            if (c == '_' || c == '.') {
-                first = true;
-            } else {
-                name.append(first ? Character.toUpperCase(c) : c);
-                first = false;
-            }
-        }
-        return name.toString();
+        return WORD_START
+                .matcher(key.substring(prefix.length()))
+                .replaceAll(start -> start.group(1).toUpperCase(Locale.ROOT));
     }
 
     private Map<String, CmapValue> read() throws MBeanException {

@@ -36,17 +36,11 @@ final class StatisticsBeans implements AutoCloseable {
     /** The initial read of existing keys. If no node is running yet, it fails and the keys arrive as events later. */
     private final CompletableFuture<Void> initialRead;
 
-    /** Guarded by this. */
+    // Guarded by this.
     private final Map<Section, StatisticsBean> beans = new HashMap<>();
-
-    /** Guarded by this. */
     private boolean closed;
 
-    /**
-     * Starts watching the cmap statistics keys.
-     *
-     * @param node the instance name, which is part of each MBean's name because tests run several nodes in one JVM
-     */
+    /** Starts watching the keys. Each MBean's name includes {@code node}, because one JVM may run several nodes. */
     StatisticsBeans(Cmap cmap, MBeanServer server, String node) {
         this.cmap = cmap;
         this.server = server;
