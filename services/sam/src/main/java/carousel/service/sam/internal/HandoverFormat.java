@@ -6,6 +6,7 @@ import carousel.service.sam.internal.config.ApplicationKeys;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,11 +64,9 @@ final class HandoverFormat {
     }
 
     private static @Nullable State state(@Nullable Object name) {
-        for (State state : State.values()) {
-            if (state.name().equals(name)) {
-                return state;
-            }
-        }
-        return null;
+        return Stream.of(State.values())
+                .filter(state -> state.name().equals(name))
+                .findAny()
+                .orElse(null);
     }
 }

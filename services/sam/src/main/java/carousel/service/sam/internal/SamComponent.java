@@ -6,9 +6,7 @@ import carousel.api.cmap.Icmap;
 import carousel.api.cmap.StatisticsSource;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
-import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
-import carousel.api.quorum.QuorumTrack;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
@@ -22,11 +20,11 @@ import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -72,8 +70,8 @@ public final class SamComponent implements Sam {
     private volatile @Nullable Quorum quorumService;
     private volatile QuorumState quorum = QuorumState.UNDECIDED;
 
-    /** Guarded by itself. */
-    private final Map<Object, AutoCloseable> tracks = new HashMap<>();
+    /** The tracker that is open on each bound service. */
+    private final Map<Object, AutoCloseable> tracks = new ConcurrentHashMap<>();
 
     private volatile @Nullable ConfigurationReader configurationReader;
 
@@ -166,7 +164,7 @@ public final class SamComponent implements Sam {
         context.onLoop(supervisor::mapChanged);
         CmapTrack track = newMap.trackAll(
                 SECTION, EnumSet.allOf(CmapEvent.Kind.class), context::onLoop, event -> readConfiguration());
-        addTrack(newMap, track);
+        tracks.put(newMap, track);
     }
 
     void unbindMap(Icmap oldMap) {
@@ -182,13 +180,7 @@ public final class SamComponent implements Sam {
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindQuorum(Quorum newQuorum) {
         quorumService = newQuorum;
-        QuorumTrack track = newQuorum.track(new QuorumListener() {
-            @Override
-            public void quorumChanged(QuorumState state) {
-                context.onLoop(() -> applyQuorum(state));
-            }
-        });
-        addTrack(newQuorum, track);
+        tracks.put(newQuorum, newQuorum.track(state -> context.onLoop(() -> applyQuorum(state))));
     }
 
     /** Unbinds the quorum service. Until another is bound, the node counts as not quorate. */
@@ -210,17 +202,8 @@ public final class SamComponent implements Sam {
         }
     }
 
-    private void addTrack(Object service, AutoCloseable track) {
-        synchronized (tracks) {
-            tracks.put(service, track);
-        }
-    }
-
     private void closeTrack(Object service) {
-        AutoCloseable track;
-        synchronized (tracks) {
-            track = tracks.remove(service);
-        }
+        AutoCloseable track = tracks.remove(service);
         try {
             if (track != null) {
                 track.close();

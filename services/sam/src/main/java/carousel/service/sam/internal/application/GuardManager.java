@@ -35,14 +35,12 @@ final class GuardManager {
 
     /** Returns the guard's pid, or 0 if there is no guard. */
     long pid() {
-        Guard present = guard;
-        return present == null ? 0 : present.pid();
+        return guard == null ? 0 : guard.pid();
     }
 
     /** Returns the guard, starting one if necessary. */
     Guard getOrStart() throws IOException {
-        Guard present = guard;
-        return present == null ? watch(context.host().startGuard(name)) : present;
+        return guard == null ? watch(context.host().startGuard(name)) : guard;
     }
 
     /** Takes over the guard of the previous supervisor. */
@@ -55,10 +53,9 @@ final class GuardManager {
     private Guard watch(Process process) {
         Guard watched = new Guard(process);
         guard = watched;
-        CompletableFuture<Process> exit = process.onExit();
-        exitFuture = exit;
+        exitFuture = process.onExit();
         Futures.logFailure(
-                exit.thenRun(() -> context.onLoop(() -> exited(watched))), LOG, "Watching the guard of " + name);
+                exitFuture.thenRun(() -> context.onLoop(() -> exited(watched))), LOG, "Watching the guard of " + name);
         return watched;
     }
 
@@ -70,9 +67,8 @@ final class GuardManager {
     }
 
     void instanceExited(Process instance) {
-        Guard present = guard;
-        if (present != null) {
-            present.instanceExited(instance);
+        if (guard != null) {
+            guard.instanceExited(instance);
         }
     }
 

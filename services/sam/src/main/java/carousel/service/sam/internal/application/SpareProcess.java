@@ -26,8 +26,7 @@ final class SpareProcess {
 
     /** Returns the pid of the waiting spare, or 0. */
     long pid() {
-        Process process = waiting;
-        return process == null ? 0 : process.pid();
+        return waiting == null ? 0 : waiting.pid();
     }
 
     /** Starts the spare process unless it is running. */
@@ -63,9 +62,8 @@ final class SpareProcess {
             input.write('\n');
             input.flush();
         } catch (IOException e) {
-            LOG.debug(
-                    "The spare process exited before it was told to start the application",
-                    e); // the exit is detected separately
+            // The supervisor handles the exit when the process's exit callback runs.
+            LOG.debug("The spare process exited before it received the start signal", e);
         }
     }
 

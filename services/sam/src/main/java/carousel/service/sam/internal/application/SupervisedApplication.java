@@ -67,12 +67,11 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     public ApplicationStatus status() {
-        Instance present = instance;
         return new ApplicationStatus(
                 settings.name(),
                 statusPublisher.state(),
                 lastNumber,
-                present == null ? 0 : present.process().pid(),
+                instance == null ? 0 : instance.process().pid(),
                 guards.pid(),
                 restarts,
                 lastFailure);
@@ -129,22 +128,20 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     public void quorumChanged(boolean isQuorate) {
-        Instance present = instance;
-        if (present != null) {
-            present.quorumChanged(isQuorate);
+        if (instance != null) {
+            instance.quorumChanged(isQuorate);
         } else if (isQuorate && statusPublisher.state() == State.WAITING_FOR_QUORUM) {
             launch();
         }
     }
 
     public void mapChanged() {
-        statusPublisher.mapChanged();
+        statusPublisher.writeAll();
     }
 
     /** Returns the current instance if it has this number, otherwise null. */
     public @Nullable Instance instance(int number) {
-        Instance present = instance;
-        return present != null && present.number() == number ? present : null;
+        return instance != null && instance.number() == number ? instance : null;
     }
 
     // ---- handover between supervisors

@@ -85,7 +85,6 @@ public final class ApplicationKeys {
         return deprecated;
     }
 
-    /** Returns whether the string is a valid application name. */
     public static boolean isName(String text) {
         return text.matches(NAME);
     }
@@ -141,9 +140,9 @@ public final class ApplicationKeys {
         });
         String name = keys.getOrDefault("name", "");
         if (!isName(name)) {
-            throw new IllegalArgumentException(
-                    "its name is \"" + name
-                            + "\", expected 1 to 64 letters, digits, dots, dashes and underscores, starting with a letter or digit");
+            throw new IllegalArgumentException("its name is \"" + name
+                    + "\", expected 1 to 64 letters, digits, dots, dashes and underscores,"
+                    + " starting with a letter or digit");
         }
         Health health = health(keys.getOrDefault("health", "alive"));
         return new Application(
@@ -156,8 +155,8 @@ public final class ApplicationKeys {
                 number("start_timeout", 0, 0, MAX_MILLIS),
                 Recovery.valueOf(
                         choice("recovery", "restart", "restart", "quit").toUpperCase(Locale.ROOT)),
-                choice("quorum", "no", "yes", "no").equals("yes"),
-                choice("cmap", "no", "yes", "no").equals("yes"),
+                flag("quorum"),
+                flag("cmap"),
                 signal(),
                 number("stop_timeout", Application.STOP_TIMEOUT_MILLIS, 1, MAX_MILLIS),
                 restarts(),
@@ -165,7 +164,7 @@ public final class ApplicationKeys {
     }
 
     private boolean hasSpare() {
-        boolean hasSpare = choice("spare", "no", "yes", "no").equals("yes");
+        boolean hasSpare = flag("spare");
         if (hasSpare && keys.getOrDefault("recovery", "").equals("quit")) {
             throw new IllegalArgumentException("spare: yes has no effect with recovery: quit; remove one of them");
         }
@@ -302,6 +301,10 @@ public final class ApplicationKeys {
                 number("restart_settling", defaults.settlingMillis(), 0, MAX_MILLIS),
                 (int) number("restart_limit", defaults.limit(), 0, Integer.MAX_VALUE),
                 statuses);
+    }
+
+    private boolean flag(String key) {
+        return choice(key, "no", "yes", "no").equals("yes");
     }
 
     private String choice(String key, String defaultValue, String... allowed) {

@@ -2,6 +2,7 @@ package carousel.service.sam.internal.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Splits and quotes command lines like a shell, but without expansions or operators. */
 final class CommandLine {
@@ -61,10 +62,8 @@ final class CommandLine {
 
     /** Returns a line that {@link #split} turns into these arguments. */
     static String join(List<String> words) {
-        return String.join(
-                " ",
-                words.stream()
-                        .map(word -> word.matches(PLAIN) ? word : "'" + word.replace("'", "'\\''") + "'")
-                        .toList());
+        return words.stream()
+                .map(word -> word.matches(PLAIN) ? word : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
     }
 }

@@ -4,10 +4,5 @@ import carousel.api.sam.Application;
 import java.util.List;
 import java.util.SortedMap;
 
-/**
- * The {@code sam} section of corosync.conf.
- *
- * @param applications the valid applications, in file order
- * @param rejected the error message for each invalid application, by name
- */
+/** The valid applications of the {@code sam} section in file order, and the error of each invalid one by name. */
 public record SamConfiguration(List<Application> applications, SortedMap<String, String> rejected) {}

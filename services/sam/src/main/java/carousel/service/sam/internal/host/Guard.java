@@ -43,7 +43,6 @@ public record Guard(Process process) {
         write("stay");
     }
 
-    /** Makes the guard exit. */
     public void exit() {
         write("end");
         try {

@@ -7,6 +7,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,16 +49,14 @@ final class LeftoverProcesses {
     private static @Nullable String value(Path process, String start) {
         String environment;
         try {
-            environment = "\0" + new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.UTF_8);
+            environment = new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.UTF_8);
         } catch (IOException e) {
             return null; // the process has exited or belongs to another user
         }
-        int at = environment.indexOf("\0" + start);
-        if (at < 0) {
-            return null;
-        }
-        int begin = at + 1 + start.length();
-        int end = environment.indexOf('\0', begin);
-        return environment.substring(begin, end < 0 ? environment.length() : end);
+        return Stream.of(environment.split("\0", -1))
+                .filter(entry -> entry.startsWith(start))
+                .findFirst()
+                .map(entry -> entry.substring(start.length()))
+                .orElse(null);
     }
 }

@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.process.ChildProcesses;
+import carousel.api.process.DaemonThreads;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import java.io.File;
@@ -63,12 +64,8 @@ public final class LocalHost implements Host {
     private final Set<String> trimming = ConcurrentHashMap.newKeySet();
 
     /** Trims output files on its own thread, so that a stalled disk cannot delay heartbeats. It exits when idle. */
-    private final Executor trimmer =
-            new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread thread = new Thread(task, "carousel-sam-output");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final Executor trimmer = new ThreadPoolExecutor(
+            0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("carousel-sam-output"));
 
     /** Creates the directory, accessible only to the node's user, and unpacks the guard and the client library. */
     public LocalHost(Path directory) throws IOException {

@@ -1,5 +1,7 @@
 package carousel.service.sam.internal.host;
 
+import carousel.api.process.ChildProcesses;
+import carousel.api.process.DaemonThreads;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import java.io.IOException;
@@ -8,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,11 +20,7 @@ public final class LocalProbes implements Probes, AutoCloseable {
     private static final int MIN_FAILURE_STATUS = 300;
 
     private final LocalHost host;
-    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "carousel-sam-probe");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("carousel-sam-probe"));
 
     public LocalProbes(LocalHost host) {
         this.host = host;
@@ -63,14 +60,7 @@ public final class LocalProbes implements Probes, AutoCloseable {
         Process process = command.redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        try {
-            return process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS) && process.exitValue() == 0;
-        } finally {
-            if (process.isAlive()) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
-            }
-        }
+        return ChildProcesses.waitOrKill(process, timeoutMillis) && process.exitValue() == 0;
     }
 
     private static boolean respondsWithSuccess(Health.Address address, int timeoutMillis) throws IOException {

@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.host;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,11 +46,7 @@ public record OutputFile(Path path) {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
             long sizeBytes = file.size();
             long from = Math.max(sizeBytes - maxBytes, Math.min(beginBytes, sizeBytes));
-            ByteBuffer bytes = ByteBuffer.allocate((int) (sizeBytes - from));
-            file.read(bytes, from);
-            byte[] read = new byte[bytes.flip().remaining()];
-            bytes.get(read);
-            return read;
+            return Channels.newInputStream(file.position(from)).readNBytes((int) (sizeBytes - from));
         }
     }
 

@@ -4,7 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.text.log.Futures;
+import carousel.api.process.DaemonThreads;
 import java.io.IOException;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
@@ -33,7 +33,7 @@ public final class SupervisorLoop implements EventLoop {
     }
 
     private final Selector selector;
-    private final Thread thread = new Thread(this::run, "carousel-sam");
+    private final Thread thread = DaemonThreads.named("carousel-sam").newThread(this::run);
 
     /** Guarded by itself, as is {@link #closed}. */
     private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -77,7 +77,6 @@ public final class SupervisorLoop implements EventLoop {
 
     public SupervisorLoop() throws IOException {
         selector = Selector.open();
-        thread.setDaemon(true);
         thread.start();
     }
 
@@ -115,25 +114,16 @@ public final class SupervisorLoop implements EventLoop {
     }
 
     /** Runs an operation on the event loop. The future completes on another thread, so its callbacks may block. */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose passes on the result of the inner future.
     public <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> operation) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        boolean isSubmitted = tryExecute(() -> {
-            try {
-                Futures.whenDone(operation.get(), LOG, "Completing a request", (value, failure) -> {
-                    if (failure == null) {
-                        result.complete(value);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                });
-            } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-            }
-        });
-        if (!isSubmitted) {
-            result.completeExceptionally(new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor has stopped."));
+        try {
+            return CompletableFuture.supplyAsync(operation, this)
+                    .thenCompose(Function.identity())
+                    .thenApplyAsync(Function.identity());
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(
+                    new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor has stopped."));
         }
-        return result.thenApplyAsync(Function.identity());
     }
 
     @Override
