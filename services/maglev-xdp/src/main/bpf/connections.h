@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Remembers which backend a flow has. */
+/* The connection table, which maps each known flow to its backend. */
 #ifndef CONNECTIONS_H
 #define CONNECTIONS_H
 
@@ -23,19 +23,19 @@ static __always_inline __u32 state_of(__u64 connection)
 	return connection >> STATE_SHIFT & 3;
 }
 
-/* In units of 2^32 ns (4.3 s), and one more, since another processor's clock may be a little ahead. */
+/* Returns an entry's age in units of 2^32 ns (4.3 s). Adds one, because another CPU's clock may be slightly ahead. */
 static __always_inline __u32 age(__u64 connection, __u32 now)
 {
 	return (now + 1 - (__u32)(connection >> SEEN_SHIFT)) & SEEN_MASK;
 }
 
-/* By state 60 s, 900 s, 10 s, 60 s: the highest age. */
+/* Returns the maximum age for an entry's state: 60 s for SYN, 900 s for OPEN, 10 s for CLOSING and 60 s for DATAGRAM. */
 static __always_inline __u32 lifetime(__u64 connection)
 {
 	return 0x0f04d30fu >> state_of(connection) * 8 & 0xff;
 }
 
-/* Finds a flow in its bucket. It is mostly in the first place that is looked at. */
+/* Returns the flow's entry in its bucket, or NULL. The first entry that is checked usually matches. */
 static __always_inline __u64 *find_connection(struct bucket *bucket, __u64 hash)
 {
 	__u32 home = hash >> HOME_SHIFT;
@@ -50,13 +50,13 @@ static __always_inline __u64 *find_connection(struct bucket *bucket, __u64 hash)
 	return NULL;
 }
 
-/* Whether a place is empty, or its flow has expired. */
+/* Returns whether an entry is empty or has expired. */
 static __always_inline bool is_free(__u64 connection, __u32 now)
 {
 	return !connection || age(connection, now) > lifetime(connection);
 }
 
-/* The place for a new flow when its first one is taken: a free one, else that of a flow that never got beyond its SYN, else NULL. */
+/* Returns a free entry of the bucket, or else an entry of a flow that has sent only a SYN, or else NULL. */
 static __noinline __u64 *search_place(struct bucket *bucket, __u32 home, __u32 now)
 {
 	__u64 *begun = NULL;
@@ -72,7 +72,7 @@ static __noinline __u64 *search_place(struct bucket *bucket, __u32 home, __u32 n
 	return begun;
 }
 
-/* The place for a new flow, or NULL. A flood of SYNs pushes out nothing but SYNs. */
+/* Returns an entry for a new flow, or NULL. Only SYN entries are evicted, so a SYN flood cannot displace open connections. */
 static __always_inline __u64 *find_place(struct bucket *bucket, __u64 hash, __u32 now)
 {
 	__u32 home = hash >> HOME_SHIFT;
@@ -81,7 +81,7 @@ static __always_inline __u64 *find_place(struct bucket *bucket, __u64 hash, __u3
 	return is_free(*way, now) ? way : search_place(bucket, home, now);
 }
 
-/* The time and the new flows of this processor. The clock is read once a tick. */
+/* Returns this CPU's current time and count of new flows. Reads the clock at most once per kernel tick. */
 static __always_inline struct processor *this_processor(void)
 {
 	__u32 zero = 0, second;

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Hashes of flows. `word` is at the packet's addresses, the client's first. */
+/* Flow hashes. The parameter `word` points to the packet's source address, which is followed by its destination address. */
 #ifndef FLOWS_H
 #define FLOWS_H
 
 #include "connections.h"
 
-/* The message's length stands in the highest byte of its last word. */
+/* Puts the input length into the highest byte of the last input word, as SipHash requires. */
 static __always_inline __u64 sized(__u64 last, __u32 length)
 {
 	return last | (__u64)length << 56;
 }
 
-/* By addresses, ports and protocol; of protocols without ports by the rest. */
+/* Hashes the addresses, the protocol and, if the protocol has them, the ports. */
 static __always_inline __u64 flow_hash(const struct settings *s, const struct packet *p, const __u32 *word, __u32 family)
 {
 	struct sip v = sip_start(s->hash_key);
@@ -28,13 +28,13 @@ static __always_inline __u64 flow_hash(const struct settings *s, const struct pa
 	return sip_end(&v, sized(p->source_port | (p->to & PORT) << 16 | (__u64)p->protocol << 32, addresses + 5));
 }
 
-/* What the flows of a service are made by. */
+/* Returns the KEY_ flags that select the packet fields which identify a flow of this service. */
 static __always_inline __u32 key_of(const struct service *service, const struct packet *p)
 {
 	return service->flags & KEY_SOURCE_PORT && !p->has_ports ? KEY_DESTINATION : service->flags;
 }
 
-/* By less than the 5-tuple; `key` has flags KEY_. */
+/* Hashes fewer fields than the 5-tuple. The KEY_ flags in `key` select them. */
 static __noinline __u64 other_flow_hash(const struct settings *s, const __u32 *word, __u32 key, __u32 family, __u32 port_and_protocol)
 {
 	struct sip v = sip_start(s->hash_key);
@@ -64,7 +64,7 @@ static __noinline __u64 other_flow_hash(const struct settings *s, const __u32 *w
 	return sip_end(&v, last);
 }
 
-/* What a connection is found by: the quick hash of the same fields. */
+/* Returns the key of the connection table: the fast hash (see hash.h) of the 5-tuple. */
 static __always_inline __u64 connection_hash(const struct settings *s, const struct packet *p, const __u32 *word, __u32 family,
 					     __u64 destination_hash)
 {
@@ -76,8 +76,8 @@ static __always_inline __u64 connection_hash(const struct settings *s, const str
 }
 
 /*
- * Tunnels over IPv6 and UDP show the low bits of the flow's hash. SipHash takes as long as all that the program does otherwise, so each
- * processor keeps these bits of flows that have a connection, behind the high bits of the connection's hash.
+ * IPv6 and UDP tunnel headers carry the low bits of the flow's SipHash, which costs as much as the rest of the program.
+ * Each CPU therefore caches these bits for known flows. An entry also holds the high bits of the connection hash as its tag.
  */
 #define SHOWN_BITS 20
 #define SHOWN_FLOWS 4096
@@ -93,16 +93,16 @@ struct {
 	__type(value, struct shown_flows);
 } shown_flows SEC(".maps");
 
-/* The same for more flows than a cache holds, laid out like `connections`: the processor waits for both buckets at once. */
+/* A second, larger cache shared by all CPUs. It is indexed like `connections`, so the CPU loads both buckets in parallel. */
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, 1); /* Java sets it */
-	__uint(map_flags, BPF_F_MMAPABLE); /* begins at a page, so that a bucket is a cache line */
+	__uint(max_entries, 1); /* set by the Java loader */
+	__uint(map_flags, BPF_F_MMAPABLE); /* aligns the map to a page, so that a bucket is one cache line */
 	__type(key, __u32);
 	__type(value, struct bucket);
 } all_shown_flows SEC(".maps");
 
-/* Nothing expires here: a flow takes the place of any other, which comes back if it lives. */
+/* Stores a cache entry. Entries never expire. If the bucket is full, a random one is evicted and recomputed when needed. */
 static __noinline void keep_shown(struct bucket *bucket, __u64 shown)
 {
 	__u32 home = shown >> HOME_SHIFT;
@@ -118,7 +118,7 @@ static __noinline void keep_shown(struct bucket *bucket, __u64 shown)
 	bucket->way[bpf_get_prandom_u32() & (WAYS - 1)] = shown;
 }
 
-/* The hash of a flow, or the bits that tunnels show. `found_by` is the hash of its connection; 0 when all bits are wanted. */
+/* Returns the flow's hash. If `found_by` is its connection hash instead of 0, only the low SHOWN_BITS bits are valid. */
 static __always_inline __u64 flow_of(const struct settings *s, const struct packet *p, const __u32 *word, __u32 family, __u64 found_by)
 {
 	__u32 row = 0;
@@ -132,7 +132,7 @@ static __always_inline __u64 flow_of(const struct settings *s, const struct pack
 		row = found_by & s->bucket_mask;
 		bucket = bpf_map_lookup_elem(&all_shown_flows, &row);
 		kept = bucket ? find_connection(bucket, found_by) : NULL;
-		flow = kept ? *(volatile __u64 *)kept : ~found_by; /* another processor may have taken the place since */
+		flow = kept ? *(volatile __u64 *)kept : ~found_by; /* another CPU may have replaced the entry */
 		if ((flow ^ found_by) >> SHOWN_BITS == 0)
 			return *shown = flow;
 	}

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* SipHash-2-4, by which all planes choose the same slot, and a quicker hash for what only this program looks up. */
+/* SipHash-2-4, with which all data planes choose the same slot, and a fast hash for tables that only this program reads. */
 #ifndef HASH_H
 #define HASH_H
 
@@ -42,7 +42,7 @@ static __always_inline void sip_word(struct sip *v, __u64 word)
 	v->a ^= word;
 }
 
-/* `last` has the message's length in its highest byte. */
+/* Finishes the hash. The highest byte of `last` is the input length. */
 static __always_inline __u64 sip_end(struct sip *v, __u64 last)
 {
 	sip_word(v, last);
@@ -55,15 +55,15 @@ static __always_inline __u64 sip_end(struct sip *v, __u64 last)
 }
 
 /*
- * The quick hash is a sum of products of words, each with a secret added (NH of UMAC), so that whoever does not know the secrets
- * finds no two flows that are alike. It takes a third of SipHash's time, for IPv6 a fifth.
+ * The fast hash is NH from UMAC: a sum of products of words, each with a secret added. An attacker who does not know the
+ * secrets cannot construct colliding flows. It takes a third of SipHash's time for IPv4, and a fifth for IPv6.
  */
 static __always_inline __u64 product(__u32 one, __u32 other, const __u32 *secrets)
 {
 	return (__u64)(__u32)(one + secrets[0]) * (__u32)(other + secrets[1]);
 }
 
-/* Spreads such a sum over all bits. */
+/* Mixes a sum of products, so that every bit of it affects all bits of the result. */
 static __always_inline __u64 spread(__u64 sum)
 {
 	sum = (sum ^ sum >> 32) * 0x9e3779b97f4a7c15ULL;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * What the program shares with Java: maps, and the records in them. Java has the same offsets in its classes EpochImage,
- * BackendRows, CounterRows and ConnectionTable. Some maps outlive the process: when one of them changes, raise Pins.LAYOUT.
+ * The maps and records that this program shares with Java. The classes EpochImage, BackendRows, CounterRows and
+ * ConnectionTable use the same offsets. Pinned maps outlive the process, so raise Pins.LAYOUT when you change one.
  */
 #ifndef LAYOUT_H
 #define LAYOUT_H
@@ -22,39 +22,39 @@
 #define INTERFACES 10
 
 struct settings {
-	__u64 hash_key[2];     /* of SipHash, as two little-endian words */
-	__u32 spread[10];      /* secrets of the quick hash */
-	__u32 new_flow_limit;  /* new flows a second and processor that are remembered */
-	__u32 bucket_mask;     /* buckets of the connection table less one */
-	__u32 settled;         /* from this second on, whoever is known by a SYN alone came here by these tables */
-	__u16 gue_port;        /* as on the wire */
+	__u64 hash_key[2];     /* the SipHash key, as two little-endian words */
+	__u32 spread[10];      /* the secrets of the fast hash */
+	__u32 new_flow_limit;  /* the most new flows that one CPU remembers per second */
+	__u32 bucket_mask;     /* the number of buckets in the connection table, minus one */
+	__u32 settled;         /* from this second on, every entry in state SYN was made with the current lookup tables */
+	__u16 gue_port;        /* in network byte order */
 	__u16 unused;
-	__u32 interfaces[INTERFACES]; /* that packets may leave by, beside the one they came in by; 0: no more */
-	__u32 tracer[4];       /* a client whose packets the next plane tells of; IPv4: the first word */
+	__u32 interfaces[INTERFACES]; /* allowed egress interfaces besides the ingress one; unused entries are 0 */
+	__u32 tracer[4];       /* packets from this client go to the next data plane, which traces them; IPv4 uses the first word */
 };
 
-#define SERVICE_MARK 1             /* no service: the address is ours, but only with some ports */
+#define SERVICE_MARK 1             /* not a service: marks a virtual address whose services have specific ports or protocols */
 #define SERVICE_NO_CONNECTIONS 2
-#define SERVICE_OTHER_KEY 4        /* flows are made by less than the 5-tuple, as below */
-#define KEY_SOURCE_PORT 8          /* of protocols without ports as the next one */
-#define KEY_DESTINATION 16         /* and protocol */
-#define SERVICE_LAST_RESORT 32     /* whom new flows go to while nobody is up, the next plane knows */
+#define SERVICE_OTHER_KEY 4        /* flows are identified by the source address and the fields that the KEY_ flags add */
+#define KEY_SOURCE_PORT 8          /* adds the source port; acts like KEY_DESTINATION for protocols without ports */
+#define KEY_DESTINATION 16         /* adds the destination address and the protocol */
+#define SERVICE_LAST_RESORT 32     /* has a fallback pool, so the next data plane takes new flows while no backend is up */
 
-/* Port, protocol and family lie as in `struct packet`, to be compared as one word. */
+/* Port, protocol and family have the layout of `to` in `struct packet`, so that they are compared as one word. */
 struct service {
-	__u32 address[4];      /* IPv4: the first word */
-	__u16 port;            /* as on the wire; 0: any */
-	__u8 protocol;         /* 0: any */
-	__u8 family;           /* 0: the row is empty */
+	__u32 address[4];      /* IPv4 uses the first word */
+	__u16 port;            /* in network byte order; 0 matches any port */
+	__u8 protocol;         /* 0 matches any protocol */
+	__u8 family;           /* 0 marks an empty row */
 	__u32 flags;
 	__u32 counters;        /* row in service_counters */
-	__u32 pool;            /* flows stay only with backends of this pool */
+	__u32 pool;            /* a known flow keeps its backend only if that is in this pool */
 	__u32 first_slot;
-	__u32 slots;           /* 0: the pool has no backend */
+	__u32 slots;           /* 0 if the pool has no backend */
 	__u32 unused[6];
 };
 
-/* All that an epoch says. It is replaced as a whole. */
+/* One version of the settings and services. Java replaces it atomically. */
 struct epoch {
 	struct settings settings;
 	struct service services[SERVICE_ROWS];
@@ -75,7 +75,7 @@ struct {
 	__array(values, struct epoch_map);
 } epochs SEC(".maps");
 
-/* The Maglev tables of all pools: rows of `backends`. A new table has a new place, so that an epoch never sees another one's. */
+/* The lookup tables of all pools. A slot holds a row of `backends`. A new table gets new slots, so the old epoch stays intact. */
 #define SLOTS_IN_ROW 4
 
 struct slot_row {
@@ -84,7 +84,7 @@ struct slot_row {
 
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, 1); /* Java sets it */
+	__uint(max_entries, 1); /* set by the Java loader */
 	__uint(map_flags, BPF_F_MMAPABLE);
 	__type(key, __u32);
 	__type(value, struct slot_row);
@@ -95,16 +95,16 @@ struct {
 enum { BACKEND_FREE, BACKEND_UP, BACKEND_DRAINING, BACKEND_DOWN };
 enum { ENCAPSULATION_GRE, ENCAPSULATION_IPIP, ENCAPSULATION_GUE, ENCAPSULATION_GUE_HEADER };
 
-/* One backend of one pool. Only its state changes while connections may lead here. */
+/* One backend of one pool. While connections may refer to the row, only its state changes. */
 struct backend {
 	__u8 state;
 	__u8 encapsulation;
 	__u8 family;           /* of the outer header */
-	__u8 overhead;         /* bytes in front of the client's packet */
+	__u8 overhead;         /* the length of the tunnel headers in bytes */
 	__u32 pool;
-	__u32 source[4];       /* outer addresses; IPv4: the first word */
+	__u32 source[4];       /* the outer addresses; IPv4 uses the first word */
 	__u32 destination[4];
-	__u64 owner;           /* for Java: whose row it is */
+	__u64 owner;           /* used by Java to identify the backend in this row */
 	__u64 unused[2];
 };
 
@@ -120,13 +120,13 @@ struct {
 	__type(value, struct backends);
 } backends SEC(".maps");
 
-/* What a processor knows of the way to a backend, beside what it counts for it. */
+/* One CPU's counters and cached route for a backend. */
 struct way {
 	__u64 packets, bytes, new_flows;
-	__u64 ask_again;       /* ticks */
+	__u64 ask_again;       /* the kernel tick at which the cached route expires */
 	__u32 interface;
 	__u32 mtu;
-	__u8 macs[12];         /* destination, source */
+	__u8 macs[12];         /* the destination MAC address, then the source */
 	__u32 unused;
 };
 
@@ -140,8 +140,8 @@ struct {
 /* ------------------------------------------------------------ connections */
 
 /*
- * A connection is one word, so that processors share the table without locks: 39 bits of its hash, 9 of when it was seen, 2 of
- * state, 14 of the backend's row. A bucket is a cache line.
+ * An entry is one 64-bit word, so that CPUs share the table without locks: 39 bits of the connection hash, 9 for the time
+ * of the last packet, 2 for the state and 14 for the backend's row. A bucket is one cache line.
  */
 #define WAYS 8
 
@@ -151,16 +151,16 @@ struct bucket {
 
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, 1); /* Java sets it */
+	__uint(max_entries, 1); /* set by the Java loader */
 	__uint(map_flags, BPF_F_MMAPABLE);
 	__type(key, __u32);
 	__type(value, struct bucket);
 } connections SEC(".maps");
 
 struct processor {
-	__u64 ticks;           /* when `second` was read */
+	__u64 ticks;           /* the kernel tick at which `second` was read */
 	__u32 second;          /* in units of 2^30 ns */
-	__u32 new_flows;       /* in that second */
+	__u32 new_flows;       /* the number of new flows in that second */
 };
 
 struct {
@@ -183,7 +183,7 @@ struct {
 	__type(value, struct service_counters);
 } service_counters SEC(".maps");
 
-/* For Java: whose row of service_counters it is. */
+/* Used by Java to identify the service that owns each row of service_counters. */
 struct counter_owners {
 	__u64 row[COUNTER_ROWS];
 };
@@ -196,11 +196,11 @@ struct {
 	__type(value, struct counter_owners);
 } counter_owners SEC(".maps");
 
-/* What becomes of packets that are not sent. Java knows them by their order (Outcome). */
+/* Why a packet was not sent. The Java enum Outcome must have the same order. */
 enum outcome {
 	DROP_BAD_VERSION, DROP_TRUNCATED, DROP_BAD_IHL, DROP_BAD_LENGTH, DROP_IP_CHECKSUM, DROP_L4_TRUNCATED, DROP_NO_VIP,
 	DROP_NO_BACKEND, DROP_TX_ERROR,
-	/* the next plane decides */
+	/* These packets are passed to the next data plane. */
 	UP_SHORT, UP_FRAGMENT, UP_ICMP, UP_EXTENSION, UP_TOO_LONG, UP_NO_NEIGHBOUR, UP_NO_ROUTE,
 	OUTCOMES
 };
@@ -212,11 +212,11 @@ struct {
 	__type(value, __u64);
 } outcomes SEC(".maps");
 
-/* What the program `trace` found out about the last packet. */
+/* The result of the last run of the program `trace`. */
 struct trace {
 	__u64 flow_hash;
-	__u32 outcome;         /* OUTCOMES: sent */
-	__u32 service;         /* row of its counters */
+	__u32 outcome;         /* OUTCOMES if the packet would be sent */
+	__u32 service;         /* the service's row in service_counters */
 	__u32 backend;
 	__u32 known;
 };

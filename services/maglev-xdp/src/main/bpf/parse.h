@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Reads a packet as far as its ports, and sorts out what is broken or takes more thought. */
+/* Parses a packet up to its ports, and detects packets that are malformed or that the next data plane must handle. */
 #ifndef PARSE_H
 #define PARSE_H
 
@@ -20,28 +20,28 @@
 
 struct packet {
 	__u32 to;              /* destination port, protocol and family, as in `struct service` */
-	__u32 source_port;     /* as on the wire */
+	__u32 source_port;     /* in network byte order */
 	__u32 protocol;
-	__u32 length;          /* of the client's packet, from its IP header on; with IPv6 it can pass 65535 */
+	__u32 length;          /* from the client's IP header on; can exceed 65535 with IPv6 */
 	__u32 traffic_class;
-	__u32 tcp_flags;       /* 0 for other protocols */
+	__u32 tcp_flags;       /* 0 for protocols other than TCP */
 	bool dont_fragment;
 	bool has_ports;
 };
 
-/* Not by `struct ethhdr`, which is packed, and so read byte by byte. */
+/* Avoids `struct ethhdr`, because the compiler reads a packed structure byte by byte. */
 static __always_inline __be16 *ether_type(void *frame)
 {
 	return frame + 2 * ETH_ALEN;
 }
 
-/* Whether it is the first packet of a TCP connection. */
+/* Returns whether this is the first packet of a TCP connection. */
 static __always_inline bool is_syn(const struct packet *p)
 {
 	return (p->tcp_flags & (TCP_SYN | TCP_ACK)) == TCP_SYN;
 }
 
-/* Sorts out what has no ports where they are looked for. */
+/* Classifies a protocol without ports. ICMP, fragments and extension headers go to the next data plane. */
 static __always_inline enum outcome other_protocol(__u32 protocol)
 {
 	switch (protocol) {
@@ -61,7 +61,7 @@ static __always_inline enum outcome other_protocol(__u32 protocol)
 	}
 }
 
-/* What follows the IP packet in a frame is padding, so `length` ends the transport header, too. */
+/* Parses the transport header. It must fit into `length`, because the frame may have padding after the IP packet. */
 static __always_inline enum outcome parse_transport(struct packet *p, void *l4, void *end, __u32 protocol, __u32 length, __u32 family)
 {
 	p->protocol = protocol;
@@ -84,13 +84,13 @@ static __always_inline enum outcome parse_transport(struct packet *p, void *l4, 
 	return GO_ON;
 }
 
-/* The ones' complement sum of a header of 20 bytes, given as words. */
+/* Returns the ones' complement sum of a 20-byte header, which is given as five words. */
 static __always_inline __u32 header_sum(__u32 a, __u32 b, __u32 c, __u32 d, __u32 e)
 {
 	__u64 sum = (__u64)a + b + c + d + e;
 	__u32 folded = (sum & 0xffff) + (sum >> 16);
 
-	/* Added to itself with its halves exchanged, a word has their sum, carry included, in the upper one. */
+	/* Adding a word to itself with its halves swapped puts the sum of the halves, with the carry, in the upper half. */
 	return (folded + (folded << 16 | folded >> 16)) >> 16;
 }
 
@@ -135,7 +135,7 @@ static __always_inline enum outcome parse_v6(struct packet *p, void *data, void 
 	return parse_transport(p, data + sizeof(*ip), end, ip->nexthdr, p->length - sizeof(*ip), FAMILY_V6);
 }
 
-/* Ends an unusual packet for an address of ours. All others are no business of ours. */
+/* Counts and drops or passes on a packet that could not be parsed. Packets to other than virtual addresses pass uncounted. */
 static __noinline int end_unusual(struct xdp_md *ctx, enum outcome outcome, bool dry)
 {
 	void *ip = (void *)(long)ctx->data + sizeof(struct ethhdr), *end = (void *)(long)ctx->data_end;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Puts the outer headers in front of a packet and sends it. */
+/* Prepends the outer headers to a packet and sends it. */
 #ifndef SEND_H
 #define SEND_H
 
@@ -17,12 +17,12 @@ struct gue {
 	__be16 flags;
 };
 
-/* The compiler copies byte by byte what it does not know to be aligned; x86-64 and 64-bit Arm take words anywhere. */
+/* Copies in words instead of single bytes. x86-64 and 64-bit Arm allow unaligned access. */
 #define copy_words(to, from, bytes) __builtin_memcpy((__u64 *)(to), (const __u64 *)(from), bytes)
 
 /*
- * Whether packets may leave by an interface. Those that have this program can send what it gives them; others, such as bridges and VLANs,
- * lose it without a word.
+ * Returns whether packets may leave through an interface. An interface that runs this program can send redirected packets.
+ * Others, such as bridges and VLANs, drop them silently.
  */
 static __always_inline bool is_way_out(const struct settings *s, __u32 interface, __u32 came_by)
 {
@@ -35,7 +35,7 @@ static __always_inline bool is_way_out(const struct settings *s, __u32 interface
 	return false;
 }
 
-/* Asks the kernel's routing table for the way to a backend. The answer holds for many packets. */
+/* Looks up the route to a backend in the kernel's routing table, and caches it in `way`. */
 static __noinline enum outcome ask_route(struct xdp_md *ctx, const struct settings *s, const struct backend *b, struct way *way,
 					 __u32 length)
 {
@@ -45,7 +45,7 @@ static __noinline enum outcome ask_route(struct xdp_md *ctx, const struct settin
 		.tot_len = length,
 	};
 
-	__builtin_memcpy(fib.ipv6_src, b->source, sizeof(fib.ipv6_src)); /* or IPv4 in the first word */
+	__builtin_memcpy(fib.ipv6_src, b->source, sizeof(fib.ipv6_src)); /* IPv4 uses the first word */
 	__builtin_memcpy(fib.ipv6_dst, b->destination, sizeof(fib.ipv6_dst));
 	switch (bpf_fib_lookup(ctx, &fib, sizeof(fib), 0)) {
 	case BPF_FIB_LKUP_RET_SUCCESS:
@@ -60,14 +60,14 @@ static __noinline enum outcome ask_route(struct xdp_md *ctx, const struct settin
 	if (!is_way_out(s, fib.ifindex, ctx->ingress_ifindex))
 		return UP_NO_ROUTE;
 	way->interface = fib.ifindex;
-	way->mtu = fib.mtu_result; /* before Linux 5.12 still `length`, so that a longer packet asks again */
+	way->mtu = fib.mtu_result; /* before Linux 5.12 this is `length`, so a longer packet repeats the lookup */
 	__builtin_memcpy(way->macs, fib.dmac, 6);
 	__builtin_memcpy(way->macs + 6, fib.smac, 6);
 	way->ask_again = bpf_jiffies64() + TICKS_BETWEEN_ROUTES;
 	return GO_ON;
 }
 
-/* Whether the outer headers of a backend's packets show the flow. */
+/* Returns whether the backend's tunnel headers contain bits of the flow's hash. */
 static __always_inline bool shows_flow(const struct backend *b)
 {
 	return b->family == FAMILY_V6 || b->encapsulation >= ENCAPSULATION_GUE;
@@ -104,7 +104,7 @@ static __always_inline void write_v6(__u32 *word, const struct packet *p, const 
 	copy_words(word + 6, b->destination, sizeof(b->destination));
 }
 
-/* What stands between the outer IP header and the client's packet. `length` is that of both and the packet. */
+/* Writes the GRE or UDP header after the outer IP header. `length` covers that header and the client's packet. */
 static __always_inline bool write_tunnel(void *at, void *end, const struct settings *s, const struct backend *b, __u32 length, __u64 flow,
 					 __u32 family)
 {
@@ -149,7 +149,7 @@ static __always_inline int send(struct xdp_md *ctx, const struct settings *s, co
 	eth = (void *)(long)ctx->data;
 	end = (void *)(long)ctx->data_end;
 	ip = eth + ETH_HLEN;
-	if (ip + sizeof(struct ipv6hdr) > end) /* in IPv4, 20 bytes of it are the client's header */
+	if (ip + sizeof(struct ipv6hdr) > end) /* with IPv4, this includes 20 bytes of the inner packet */
 		return end_with(DROP_TX_ERROR, XDP_DROP, dry);
 	copy_words(eth, way->macs, sizeof(way->macs));
 	if (b->family == FAMILY_V4) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Finds the service that a packet is for, and counts what does not get that far. */
+/* Finds the service that a packet is addressed to, and counts the packets that are not sent. */
 #ifndef SERVICES_H
 #define SERVICES_H
 
@@ -11,10 +11,10 @@
 #define PORT 0x0000ffff
 #define PROTOCOL 0x00ff0000
 
-/* The longest way from a service's own row to where it lies: Java fills the rows so. */
+/* The limit of linear probing. Java places every service within this many rows of its first row. */
 #define PROBES 64
 
-/* A dry run leaves no trace but in `traces`. */
+/* Counts the outcome and returns the action. A dry run only records the outcome in `traces`. */
 static __always_inline int end_with(__u32 outcome, int action, bool dry)
 {
 	__u32 zero = 0;
@@ -55,7 +55,7 @@ static __always_inline bool is_traced(const struct settings *s, const __u32 *sou
 	       (family == FAMILY_V4 || (source[1] == s->tracer[1] && source[2] == s->tracer[2] && source[3] == s->tracer[3]));
 }
 
-/* The quick hash of a destination: where its service is, and half of the hash of its connections. */
+/* Returns the fast hash of a destination. It selects the service's row, and is one term of the connection hash. */
 static __always_inline __u64 destination_hash(const struct settings *s, const __u32 *address, __u32 to, __u32 family)
 {
 	__u64 sum = product(address[0], to, s->spread);
@@ -93,7 +93,7 @@ static __noinline const struct service *find_service(const struct epoch *epoch, 
 	return NULL;
 }
 
-/* Finds the service with this port, else with any, else with any protocol; or only the mark that the address is ours. */
+/* Finds the service with this port, or else with any port, or else with any protocol. May return a SERVICE_MARK row. */
 static __noinline const struct service *find_widest(const struct epoch *epoch, const __u32 *address, __u32 to)
 {
 	const struct service *service = find_service(epoch, address, to);

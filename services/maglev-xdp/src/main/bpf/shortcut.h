@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Sends the usual packet: one from the middle of a known flow of TCP or UDP, whose backend is up and whose way is known. There is nothing
- * to decide about it, so that few values are alive at once and stay in the ten registers of BPF. Any other packet is left as it is
- * to `balance`, which would do the same with this one.
+ * Sends the most common packet: one of an established TCP or UDP flow whose backend is up and has a cached route. This needs
+ * few variables, so they all fit into BPF's ten registers. Any other packet is left unchanged for `balance`,
+ * which would treat the common packet in the same way.
  */
 #ifndef SHORTCUT_H
 #define SHORTCUT_H
@@ -13,7 +13,7 @@
 
 #define NO_SHORTCUT (-1)
 
-/* Keeps what follows in one straight line of code. */
+/* Leaves the shortcut if a condition fails. The hint makes the compiler lay out the common case without jumps. */
 #define require(condition) do { if (__builtin_expect(!(condition), 0)) return NO_SHORTCUT; } while (0)
 
 static __always_inline int send_known(struct xdp_md *ctx, void *ip, void *end, const __u32 family, const __u32 protocol)
@@ -91,7 +91,7 @@ static __always_inline int shortcut_of(struct xdp_md *ctx, void *ip, void *end, 
 	return send_known(ctx, ip, end, family, IPPROTO_TCP);
 }
 
-/* The action for a usual packet, else NO_SHORTCUT. */
+/* Returns the XDP action for a packet of an established flow, or NO_SHORTCUT. */
 static __always_inline int shortcut(struct xdp_md *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;

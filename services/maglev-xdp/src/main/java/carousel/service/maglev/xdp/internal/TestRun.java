@@ -19,12 +19,7 @@ final class TestRun {
 
     private TestRun() {}
 
-    /**
-     * The result of a test run.
-     *
-     * @param action the XDP action
-     * @param frame the frame as the program left it
-     */
+    /** The XDP action of a test run, and the frame as the program left it. */
     record Result(int action, ByteBuffer frame) {}
 
     static Result once(int program, byte[] frame) throws SystemCallException {
