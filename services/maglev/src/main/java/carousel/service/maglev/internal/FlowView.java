@@ -4,9 +4,12 @@ import carousel.api.maglev.Backend;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Pool;
 import carousel.text.TextTable;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Formats the flow, packet and byte counts of each backend. */
 record FlowView(ForwardingState state, Map<String, Long> counters) {
@@ -18,17 +21,13 @@ record FlowView(ForwardingState state, Map<String, Long> counters) {
 
     String text() {
         TextTable table = new TextTable("POOL", "BACKEND", "KNOWN", "NEW", "PACKETS", "BYTES");
-        new TreeMap<>(state.pools())
-                .values()
-                .forEach(pool -> pool.backends().forEach(backend -> {
-                    Object[] cells = new Object[2 + COUNTERS.length];
-                    cells[0] = pool.name();
-                    cells[1] = backend.name();
-                    for (int i = 0; i < COUNTERS.length; i++) {
-                        cells[2 + i] = count(pool, backend, COUNTERS[i]);
-                    }
-                    table.row(cells);
-                }));
+        for (Pool pool : new TreeMap<>(state.pools()).values()) {
+            for (Backend backend : pool.backends()) {
+                List<Object> cells = new ArrayList<>(List.of(pool.name(), backend.name()));
+                Stream.of(COUNTERS).forEach(counter -> cells.add(count(pool, backend, counter)));
+                table.row(cells.toArray());
+            }
+        }
         return table.toString();
     }
 

@@ -6,11 +6,7 @@ import carousel.api.maglev.Verdict;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * Formats the result of a flow lookup: where a packet would go, and why.
- *
- * @param plane the name of the data plane that decided
- */
+/** Formats the result of a flow lookup: where the data plane named {@code plane} would send a packet, and why. */
 record LookupView(Verdict verdict, String plane, ForwardingState state) {
     String text() {
         if (verdict instanceof Verdict.Forwarded forwarded) {

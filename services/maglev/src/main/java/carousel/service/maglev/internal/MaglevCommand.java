@@ -9,6 +9,7 @@ import carousel.service.maglev.internal.control.MaglevService.Report;
 import carousel.text.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.felix.service.command.Descriptor;
@@ -48,20 +49,20 @@ public final class MaglevCommand {
         this.service = service;
     }
 
-    /** Runs the command and returns its output. {@code USAGE} describes the arguments. */
     @Descriptor(USAGE)
     public String maglev(@Descriptor("options") String[] commandLine)
             throws IOException, InterruptedException, ExecutionException {
-        MaglevArguments arguments = MaglevArguments.of(commandLine);
-        String subcommand = arguments.operand(0, "state");
-        int count = Math.max(1, arguments.operands().size());
+        List<String> operands = new ArrayList<>(List.of(commandLine));
+        boolean json = operands.removeIf("--json"::equals);
+        String subcommand = operands.isEmpty() ? "state" : operands.get(0);
+        int count = Math.max(1, operands.size());
         if (subcommand.equals("--help") || subcommand.equals("-h")) {
             return USAGE;
         }
         boolean isValid = switch (subcommand) {
             case "state", "table", "flows" -> count == 1;
             case "lookup", "way" -> count == 3 || count == 4;
-            case "replay" -> count == 3 && !arguments.json();
+            case "replay" -> count == 3 && !json;
             default -> false;
         };
         if (!isValid) {
@@ -76,22 +77,21 @@ public final class MaglevCommand {
                             : "The load balancer's configuration is not in effect yet. " + report.problem());
         }
         return switch (subcommand) {
-            case "table" ->
-                arguments.json() ? Json.line(TableView.json(installer.pools())) : TableView.text(installer.pools());
+            case "table" -> json ? Json.line(TableView.json(installer.pools())) : TableView.text(installer.pools());
             case "flows" -> {
                 FlowView view = new FlowView(state, installer.counters());
-                yield arguments.json() ? Json.line(view.json()) : view.text();
+                yield json ? Json.line(view.json()) : view.text();
             }
             case "lookup", "way" -> {
-                FlowQuery query = FlowQuery.parse(
-                        arguments.operand(1, ""), arguments.operand(2, ""), arguments.operand(3, "tcp"));
+                FlowQuery query =
+                        FlowQuery.parse(operands.get(1), operands.get(2), count == 4 ? operands.get(3) : "tcp");
                 LookupView view = lookup(query.packet(), state);
-                yield arguments.json() ? Json.line(view.json()) : view.text();
+                yield json ? Json.line(view.json()) : view.text();
             }
-            case "replay" -> Replay.run(arguments.operand(1, ""), arguments.operand(2, ""), state);
+            case "replay" -> Replay.run(operands.get(1), operands.get(2), state);
             default -> {
                 StateView view = new StateView(state, report, installer.problems(), installer.counters());
-                yield arguments.json() ? Json.line(view.json()) : view.text();
+                yield json ? Json.line(view.json()) : view.text();
             }
         };
     }

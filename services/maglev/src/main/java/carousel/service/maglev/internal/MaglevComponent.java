@@ -3,6 +3,7 @@ package carousel.service.maglev.internal;
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.maglev.DataPlane;
+import carousel.api.process.DaemonThreads;
 import carousel.api.quorum.Quorum;
 import carousel.api.service.ClusterService;
 import carousel.service.maglev.internal.control.Installer;
@@ -61,11 +62,7 @@ public final class MaglevComponent {
     }
 
     private static ExecutorService thread(String name) {
-        return Executors.newSingleThreadExecutor(task -> {
-            Thread created = new Thread(task, name);
-            created.setDaemon(true);
-            return created;
-        });
+        return Executors.newSingleThreadExecutor(DaemonThreads.named(name));
     }
 
     /** Withdraws the virtual addresses' routes and stops forwarding, unless {@code maglev.persistent} is set. */

@@ -146,17 +146,15 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     }
 
     private void send(ByteBuffer message) {
-        CpgSession group = session;
-        if (group != null) {
-            Futures.logFailureAtDebug(group.multicast(message), LOG, "Sending a message to the other balancers");
+        if (session != null) {
+            Futures.logFailureAtDebug(session.multicast(message), LOG, "Sending a message to the other balancers");
         }
     }
 
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
-        Agreement current = agreement;
-        if (current != null && !isStopped) {
-            current.delivered(sender, message);
+        if (agreement != null && !isStopped) {
+            agreement.delivered(sender, message);
         }
     }
 
@@ -180,11 +178,9 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
 
     /** Sends the balancers' state to the clients that observe the group, so that they can discover the balancers. */
     private void sendStateToObservers() {
-        Agreement current = agreement;
-        CpgSession group = session;
-        if (current != null && group != null) {
+        if (agreement != null && session != null) {
             Futures.logFailureAtDebug(
-                    group.multicastToObservers(current.publicState()), LOG, "Sending the state to observers");
+                    session.multicastToObservers(agreement.publicState()), LOG, "Sending the state to observers");
         }
     }
 
@@ -200,8 +196,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     }
 
     private void settle() {
-        Agreement current = agreement;
-        if (current != null && current.settle()) {
+        if (agreement != null && agreement.settle()) {
             stateTimeout.start(STATE_TIMEOUT_NANOS);
         }
     }
@@ -282,16 +277,14 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     }
 
     private void report(HealthResults results) {
-        Agreement current = agreement;
-        if (current != null) {
-            current.report(results);
+        if (agreement != null) {
+            agreement.report(results);
         }
     }
 
     private void step(SortedMap<String, Integer> next) {
-        Agreement current = agreement;
-        if (current != null && current.isLeader(nodeId)) {
-            current.proposeSteps(next);
+        if (agreement != null && agreement.isLeader(nodeId)) {
+            agreement.proposeSteps(next);
         }
     }
 
@@ -302,16 +295,13 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         if (++pollCount % POLLS_PER_RETRY == 0) {
             installer.retry();
         }
-        installer.readCounters(counters -> {
-            loop.tryExecute(() -> health.checkUnreachableBackends(counters));
-        });
+        installer.readCounters(counters -> loop.tryExecute(() -> health.checkUnreachableBackends(counters)));
     }
 
     /** Returns the agreed state, or null before the first key is set. */
     @Nullable
     AgreedState agreed() {
-        Agreement current = agreement;
-        return current == null ? null : current.agreed();
+        return agreement == null ? null : agreement.agreed();
     }
 
     HealthMonitor health() {
@@ -345,9 +335,8 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         health.stop();
         slowStartTimers.stop();
         startupGate.stop();
-        CpgSession group = session;
-        if (group != null) {
-            group.close();
+        if (session != null) {
+            session.close();
         }
     }
 }

@@ -59,78 +59,67 @@ final class BalancerMessages {
             HealthResults results)
             implements Message {}
 
-    /**
-     * A proposal to set or delete configuration keys.
-     *
-     * @param view a hash of the group's members at the time of the proposal
-     */
+    /** A proposal to set keys, or to delete those with an empty value. {@code view} is as in {@link State}. */
     record Change(int view, SortedMap<String, Optional<String>> keys) implements Message {}
 
-    /** The sender's changed health check results. */
+    /** The sender's health check results, which it sends whenever they change. */
     record Health(HealthResults results) implements Message {}
 
     /** The next slow start step, by backend. Slow start raises a new backend's share of the traffic in steps. */
     record Steps(SortedMap<String, Integer> steps) implements Message {}
 
     /**
-     * Ends the state exchange. Members that have not sent their state do not count as balancers.
-     *
-     * @param view the hash of the membership whose states were awaited
+     * Makes all balancers stop waiting for {@link State} messages from the members whose hash is {@code view}. A member
+     * that has not sent its state does not count as a balancer.
      */
     record Settle(int view) implements Message {}
 
-    private interface Writer {
-        void write(DataOutputStream output) throws IOException;
-    }
-
     static ByteBuffer encode(Message message) {
-        if (message instanceof State state) {
-            return encode(STATE, output -> {
-                output.writeInt(state.view());
-                output.writeLong(state.epoch());
-                output.writeLong(state.version());
-                output.writeLong(state.ageMillis());
-                output.writeInt(state.keys().size());
-                for (Map.Entry<String, String> entry : state.keys().entrySet()) {
-                    write(output, entry.getKey());
-                    write(output, entry.getValue());
-                }
-                write(output, state.steps());
-                write(output, state.results());
-            });
-        }
-        if (message instanceof Change change) {
-            return encode(CHANGE, output -> {
-                output.writeInt(change.view());
-                output.writeInt(change.keys().size());
-                for (Map.Entry<String, Optional<String>> entry : change.keys().entrySet()) {
-                    write(output, entry.getKey());
-                    output.writeBoolean(entry.getValue().isPresent());
-                    if (entry.getValue().isPresent()) {
-                        write(output, entry.getValue().get());
-                    }
-                }
-            });
-        }
-        if (message instanceof Health health) {
-            return encode(HEALTH, output -> write(output, health.results()));
-        }
-        if (message instanceof Settle settle) {
-            return encode(SETTLE, output -> output.writeInt(settle.view()));
-        }
-        return encode(STEPS, output -> write(output, ((Steps) message).steps()));
-    }
-
-    private static ByteBuffer encode(int kind, Writer body) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream output = new DataOutputStream(bytes)) {
             output.writeByte(VERSION);
-            output.writeByte(kind);
-            body.write(output);
+            write(output, message);
         } catch (IOException e) {
             throw new UncheckedIOException("Writing to a byte array failed.", e);
         }
         return ByteBuffer.wrap(bytes.toByteArray());
+    }
+
+    private static void write(DataOutputStream output, Message message) throws IOException {
+        if (message instanceof State state) {
+            output.writeByte(STATE);
+            output.writeInt(state.view());
+            output.writeLong(state.epoch());
+            output.writeLong(state.version());
+            output.writeLong(state.ageMillis());
+            output.writeInt(state.keys().size());
+            for (Map.Entry<String, String> entry : state.keys().entrySet()) {
+                write(output, entry.getKey());
+                write(output, entry.getValue());
+            }
+            write(output, state.steps());
+            write(output, state.results());
+        } else if (message instanceof Change change) {
+            output.writeByte(CHANGE);
+            output.writeInt(change.view());
+            output.writeInt(change.keys().size());
+            for (Map.Entry<String, Optional<String>> entry : change.keys().entrySet()) {
+                write(output, entry.getKey());
+                output.writeBoolean(entry.getValue().isPresent());
+                if (entry.getValue().isPresent()) {
+                    write(output, entry.getValue().get());
+                }
+            }
+        } else if (message instanceof Health health) {
+            output.writeByte(HEALTH);
+            write(output, health.results());
+        } else if (message instanceof Settle settle) {
+            output.writeByte(SETTLE);
+            output.writeInt(settle.view());
+        } else {
+            output.writeByte(STEPS);
+            write(output, ((Steps) message).steps());
+        }
     }
 
     private static void write(DataOutputStream output, String text) throws IOException {
@@ -155,7 +144,7 @@ final class BalancerMessages {
         output.writeBoolean(results.isComplete());
     }
 
-    /** Returns an empty result for a malformed message. Omits the keys that {@link MapKeys#isShareable} rejects. */
+    /** Decodes a message, or returns nothing if it is malformed. Drops keys that nodes must not share. */
     static Optional<Message> decode(ByteBuffer message) {
         byte[] bytes = new byte[message.remaining()];
         message.get(message.position(), bytes);

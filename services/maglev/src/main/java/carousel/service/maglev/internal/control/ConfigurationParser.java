@@ -60,7 +60,10 @@ final class ConfigurationParser {
 
     /** Parses keys that are given without the prefix {@code maglev.}. */
     static Configuration parse(SortedMap<String, String> values) throws InvalidConfigurationException {
-        KeyReader keys = new KeyReader(values);
+        return parse(new KeyReader(values));
+    }
+
+    static Configuration parse(KeyReader keys) throws InvalidConfigurationException {
         Configuration configuration = new ConfigurationParser(keys).parse();
         keys.checkAllRead();
         return configuration;

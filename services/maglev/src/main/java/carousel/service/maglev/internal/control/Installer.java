@@ -6,6 +6,7 @@ import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,21 +39,16 @@ public final class Installer {
 
     private record Request(int nodeId, AgreedState agreed, Configuration configuration) {}
 
-    private record Rank(int ranking, long serviceId) implements Comparable<Rank> {
-        @Override
-        public int compareTo(Rank other) {
-            return ranking != other.ranking
-                    ? Integer.compare(ranking, other.ranking)
-                    : Long.compare(other.serviceId, serviceId);
-        }
-    }
+    /** A plane's OSGi service ranking and id. Of two planes with equal rankings, the older one ranks higher. */
+    private record Rank(int ranking, long serviceId) {}
 
     private final Executor thread;
     private final RouteAnnouncer announcer;
     private final AtomicReference<@Nullable Request> next = new AtomicReference<>();
 
     /** Guarded by itself. Only the installer thread installs states in the planes. */
-    private final TreeMap<Rank, DataPlane> planes = new TreeMap<>();
+    private final TreeMap<Rank, DataPlane> planes =
+            new TreeMap<>(Comparator.comparingInt(Rank::ranking).thenComparingLong(rank -> -rank.serviceId()));
 
     private final Map<String, String> problems = new ConcurrentSkipListMap<>();
 
@@ -63,12 +59,7 @@ public final class Installer {
     private volatile @Nullable ForwardingState current;
     private volatile Map<String, PoolReport> pools = Map.of();
 
-    /**
-     * Creates an installer without planes.
-     *
-     * @param thread runs tasks one at a time; the tasks may block
-     * @param announcer is notified of the addresses that are served
-     */
+    /** {@code thread} must run tasks one at a time. The tasks may block. */
     public Installer(Executor thread, RouteAnnouncer announcer) {
         this.thread = thread;
         this.announcer = announcer;
@@ -98,12 +89,11 @@ public final class Installer {
         if (request == null) {
             return;
         }
-        StateFactory states = factory;
-        if (states == null || factoryNode != request.nodeId()) {
-            states = new StateFactory(request.nodeId());
-            factory = states;
+        if (factory == null || factoryNode != request.nodeId()) {
+            factory = new StateFactory(request.nodeId());
             factoryNode = request.nodeId();
         }
+        StateFactory states = factory;
         ForwardingState state = states.build(request.agreed(), request.configuration());
         planes().forEach(plane -> install(plane, state));
         pools = states.reports();

@@ -4,14 +4,11 @@ package carousel.service.maglev.internal.control;
 final class InvalidConfigurationException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final String reason;
-
     InvalidConfigurationException(String reason) {
         super(reason);
-        this.reason = reason;
     }
 
     String reason() {
-        return reason;
+        return String.valueOf(getMessage());
     }
 }

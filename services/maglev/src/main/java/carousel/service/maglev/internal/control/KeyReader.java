@@ -5,10 +5,12 @@ import carousel.service.maglev.internal.packet.ip.AddressLiteral;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reads typed values from keys, and records which keys were read so that unknown keys can be rejected. */
 final class KeyReader {
@@ -105,33 +107,26 @@ final class KeyReader {
      * Returns the section names under a prefix, such as {@code web} for {@code vip.web.port}. Names may contain dots.
      */
     Set<String> names(String prefix) {
-        Set<String> names = new LinkedHashSet<>();
-        for (String key : values.tailMap(prefix).keySet()) {
-            if (!key.startsWith(prefix)) {
-                break;
-            }
-            int end = key.lastIndexOf('.');
-            if (end > prefix.length()) {
-                names.add(key.substring(prefix.length(), end));
-            }
-        }
-        return names;
+        return suffixes(prefix).stream()
+                .filter(suffix -> suffix.lastIndexOf('.') > 0)
+                .map(suffix -> suffix.substring(0, suffix.lastIndexOf('.')))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /** Returns all keys that start with the prefix, without that prefix. */
-    Set<String> suffixes(String prefix) {
-        Set<String> suffixes = new LinkedHashSet<>();
-        for (String key : values.tailMap(prefix).keySet()) {
-            if (!key.startsWith(prefix)) {
-                break;
-            }
-            suffixes.add(key.substring(prefix.length()));
-        }
-        return suffixes;
+    List<String> suffixes(String prefix) {
+        return values.subMap(prefix, prefix + Character.MAX_VALUE).keySet().stream()
+                .map(key -> key.substring(prefix.length()))
+                .toList();
     }
 
     static boolean isWellFormed(String key) {
         return KEY.matcher(key).matches();
+    }
+
+    /** Returns the keys that the parser has asked for, whether or not they are set. */
+    Set<String> keysRead() {
+        return Set.copyOf(read);
     }
 
     boolean has(String key) {

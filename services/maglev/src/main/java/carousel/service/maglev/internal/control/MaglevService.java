@@ -5,6 +5,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.cpg.Cpg;
 import carousel.api.quorum.Quorum;
+import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Runs a balancer while the node, cmap and CPG are all available. Each may be bound or unbound on any thread. The
  * service has no ring messages of its own, because the balancers communicate through a process group.
  */
-public final class MaglevService implements LocalService {
+public final class MaglevService extends AbstractClusterService implements LocalService {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
     private static final int SERVICE_ID = 33;
     private static final int HASH_KEY_BYTES = 16;
@@ -47,18 +48,13 @@ public final class MaglevService implements LocalService {
     /** Supplies the flow hash key that this node proposes. Null until {@link HashKeyFile} has been read. */
     private @Nullable Supplier<String> ownHashKey;
 
-    /**
-     * Creates a service that is not attached to a node yet.
-     *
-     * @param installer installs forwarding states in the data planes
-     * @param disk runs file I/O, which must not block the event loop
-     */
+    /** {@code disk} runs file I/O, which must not block the event loop. */
     public MaglevService(Installer installer, Executor disk) {
+        super(SERVICE_ID, "maglev", "carousel load balancing service");
         this.installer = installer;
         this.disk = disk;
     }
 
-    /** Sets the cmap service. */
     public void bindMap(Icmap newMap) {
         map = newMap;
         restartOnLoop();
@@ -72,7 +68,6 @@ public final class MaglevService implements LocalService {
         }
     }
 
-    /** Sets the CPG service. */
     public void bindCpg(Cpg newCpg) {
         cpg = newCpg;
         restartOnLoop();
@@ -86,7 +81,6 @@ public final class MaglevService implements LocalService {
         }
     }
 
-    /** Sets the quorum service. */
     public void bindQuorum(Quorum newQuorum) {
         quorum = newQuorum;
     }
@@ -115,9 +109,7 @@ public final class MaglevService implements LocalService {
             return;
         }
         try {
-            prober = new NetworkProber(task -> {
-                node.loop().tryExecute(task);
-            });
+            prober = new NetworkProber(node.loop()::tryExecute);
         } catch (IOException e) {
             LOG.error(
                     "The load balancer is disabled, because its health checks cannot start: {}. Restart the node.",
@@ -206,21 +198,6 @@ public final class MaglevService implements LocalService {
             Map<String, ProbeStatistics> probes,
             Map<String, Integer> weights) {
         static final Report EMPTY = new Report("", Map.of(), Set.of(), Map.of(), Map.of());
-    }
-
-    @Override
-    public int id() {
-        return SERVICE_ID;
-    }
-
-    @Override
-    public String name() {
-        return "maglev";
-    }
-
-    @Override
-    public String description() {
-        return "carousel load balancing service";
     }
 
     @Override

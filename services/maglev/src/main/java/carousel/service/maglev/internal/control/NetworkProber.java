@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.control;
 
+import carousel.api.process.DaemonThreads;
 import carousel.service.maglev.internal.control.Configuration.CheckType;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
@@ -29,20 +30,14 @@ final class NetworkProber implements Prober, AutoCloseable {
     private final Selector selector;
     private final Queue<HealthCheckAttempt> submitted = new ConcurrentLinkedQueue<>();
     private final ExecutorService pings =
-            Executors.newFixedThreadPool(MAX_CONCURRENT_PINGS, task -> background(task, "maglev-ping"));
+            Executors.newFixedThreadPool(MAX_CONCURRENT_PINGS, DaemonThreads.named("maglev-ping"));
     private volatile boolean closed;
 
     /** Starts the selector thread. Results are delivered on {@code loop}. */
     NetworkProber(Executor loop) throws IOException {
         this.loop = loop;
         selector = Selector.open();
-        background(this::run, "maglev-health").start();
-    }
-
-    private static Thread background(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        DaemonThreads.start("maglev-health", this::run);
     }
 
     @Override

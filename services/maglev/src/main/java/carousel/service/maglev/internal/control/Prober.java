@@ -5,10 +5,6 @@ import java.util.function.Consumer;
 /** Runs health checks. */
 @FunctionalInterface
 interface Prober {
-    /**
-     * Runs one check.
-     *
-     * @param callback called at most once, on the event loop, within the check's timeout
-     */
+    /** Runs one check. Calls back at most once, on the event loop, within the check's timeout. */
     void check(Probe probe, Consumer<Boolean> callback);
 }

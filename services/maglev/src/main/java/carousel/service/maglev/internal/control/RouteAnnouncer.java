@@ -135,12 +135,10 @@ public final class RouteAnnouncer {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (ChildProcesses.waitOrKill(process, timeout.toMillis())) {
                 int status = process.exitValue();
                 return status == 0 ? "" : "exited with status " + status + ". Run it manually to see its output";
             }
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
             return "did not exit within " + timeout.toSeconds() + " s and was killed";
         } catch (IOException e) {
             return "could not be started: " + e.getMessage();

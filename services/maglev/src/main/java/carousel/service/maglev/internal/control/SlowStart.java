@@ -20,11 +20,7 @@ final class SlowStart {
         return pool.name() + "/" + backend.name();
     }
 
-    /**
-     * Returns each backend's slow start step after an event. A new, re-enabled or recovered backend starts at 1.
-     *
-     * @param steps the steps before the event
-     */
+    /** Advances the slow start steps over an event. A new, re-enabled or recovered backend starts at step 1. */
     static SortedMap<String, Integer> next(
             Map<String, Integer> steps,
             Configuration before,

@@ -82,7 +82,7 @@ final class SlowStartTimers {
 
     void stop() {
         reportTimer.cancel();
-        timers.values().forEach(ramp -> ramp.timer.cancel());
+        timers.values().forEach(step -> step.timer.cancel());
         timers.clear();
     }
 }

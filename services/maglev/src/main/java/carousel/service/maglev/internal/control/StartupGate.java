@@ -53,9 +53,8 @@ final class StartupGate {
     }
 
     private void expired() {
-        State last = waiting;
-        if (last != null) {
-            open(last.agreed(), last.configuration());
+        if (waiting != null) {
+            open(waiting.agreed(), waiting.configuration());
         }
     }
 

@@ -22,7 +22,6 @@ public final class PacketBatch {
     private int size;
     private int nextStart = Forwarder.HEADROOM;
 
-    /** Returns the buffer that holds the packets. */
     public ByteBuffer bytes() {
         return bytes;
     }
@@ -43,7 +42,6 @@ public final class PacketBatch {
         nextStart += (length + Forwarder.HEADROOM + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     }
 
-    /** Returns the number of packets. */
     public int size() {
         return size;
     }

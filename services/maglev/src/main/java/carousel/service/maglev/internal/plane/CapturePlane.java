@@ -33,11 +33,7 @@ public final class CapturePlane implements DataPlane {
         }
     }
 
-    /**
-     * Forwards all packets of a capture.
-     *
-     * @throws IOException if the input cannot be read or the output cannot be written
-     */
+    /** Forwards all packets of a capture. */
     public void run(InputStream from, OutputStream to) throws IOException {
         CaptureReader capture = new CaptureReader(from);
         CaptureWriter writer = new CaptureWriter(to);

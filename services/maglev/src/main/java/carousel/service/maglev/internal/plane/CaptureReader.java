@@ -32,11 +32,7 @@ final class CaptureReader {
     private final int link;
     private final long nanosPerUnit;
 
-    /**
-     * A packet with its capture time.
-     *
-     * @param nanos nanoseconds since the Unix epoch
-     */
+    /** A packet with its capture time in nanoseconds since the Unix epoch. */
     record Packet(long nanos, ByteBuffer bytes) {}
 
     /** Reads the file header. Throws {@link IOException} if the file is not pcap or its link type is unsupported. */

@@ -26,12 +26,7 @@ public final class MemoryPlane implements DataPlane {
         this.nanoTime = nanoTime;
     }
 
-    /**
-     * The result of processing a packet.
-     *
-     * @param dropped the drop reason, or null if the packet was not dropped
-     * @param packets the packets that were sent
-     */
+    /** The drop reason of a processed packet (null if it was not dropped), and the packets that were sent. */
     public record Result(@Nullable DropReason dropped, List<ByteBuffer> packets) {}
 
     @Override
