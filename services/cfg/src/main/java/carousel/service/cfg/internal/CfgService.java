@@ -7,7 +7,7 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ReloadPlan;
 import carousel.api.log.Priority;
-import carousel.api.service.ClusterService;
+import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LoopCalls;
 import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The cfg service (id 1). It carries reload, kill and shutdown requests and has no state to synchronise. */
-final class CfgService implements ClusterService {
+final class CfgService extends AbstractClusterService {
     private static final int FUNCTIONS = 5;
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -54,6 +54,7 @@ final class CfgService implements ClusterService {
     private final ReloadKeys keys;
 
     CfgService(Executor results, ReloadKeys keys) {
+        super(CfgMessages.SERVICE_ID, "cfg", "corosync configuration service");
         this.calls = new LoopCalls(results, "The node is not running.");
         this.keys = keys;
     }
@@ -139,21 +140,6 @@ final class CfgService implements ClusterService {
     }
 
     // ---- called by the engine
-
-    @Override
-    public int id() {
-        return CfgMessages.SERVICE_ID;
-    }
-
-    @Override
-    public String name() {
-        return "cfg";
-    }
-
-    @Override
-    public String description() {
-        return "corosync configuration service";
-    }
 
     @Override
     public int functions() {
@@ -255,7 +241,7 @@ final class CfgService implements ClusterService {
     private void begin(ServiceContext ring, Reload reload) {
         current = reload;
         keys.begin();
-        CompletableFuture<ReloadPlan> change = reload.apply();
+        CompletableFuture<ReloadPlan> change = reload.file().apply();
         if (change.isDone()) {
             end(ring, reload, change);
             return;
@@ -298,13 +284,13 @@ final class CfgService implements ClusterService {
 
     private ReloadResult rejected(Reload reload, @Nullable Throwable cause) {
         if (cryptoPhases.withdraw()) {
-            reload.forgetKey();
+            reload.file().forgetKey();
         }
         List<ConfigurationProblem> problems = cause instanceof ConfigurationException invalid
                 ? invalid.problems()
                 : List.of(new ConfigurationProblem("", 0, String.valueOf(cause), ""));
         problems.forEach(problem -> LOG.error("Unable to reload config file: {}", problem));
-        return ReloadReport.rejected(problems);
+        return new ReloadResult(problems, List.of(), List.of());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package carousel.service.cfg.internal;
 
 import carousel.api.cfg.ReloadResult;
-import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.config.ReloadPlan.LinkChange;
@@ -16,10 +15,6 @@ final class ReloadReport {
             "sam\\..*\\.(environment\\..*|command|arguments|java_options|health)|maglev\\.hash_key|.*\\.heuristics\\.exec_.*");
 
     private ReloadReport() {}
-
-    static ReloadResult rejected(List<ConfigurationProblem> problems) {
-        return new ReloadResult(problems, List.of(), List.of());
-    }
 
     static ReloadResult of(ReloadPlan change) {
         List<String> changes = new ArrayList<>();

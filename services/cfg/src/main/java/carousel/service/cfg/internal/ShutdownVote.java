@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 /** Asks all registered listeners whether the node may shut down (services reference 7, ipc-wire 8). Thread-safe. */
 final class ShutdownVote {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
+    /** Calls the listeners and completes the results. */
     private final Executor executor;
+
+    /** Supplies {@code cfg.shutdown_timeout}, the time that listeners have to respond. */
     private final LongSupplier timeoutMillis;
 
     /** Guarded by this, as is {@code ballot}. */
@@ -25,12 +28,6 @@ final class ShutdownVote {
 
     private @Nullable Ballot ballot;
 
-    /**
-     * Creates a vote without listeners.
-     *
-     * @param executor calls the listeners and completes the results
-     * @param timeoutMillis supplies the response timeout ({@code cfg.shutdown_timeout})
-     */
     ShutdownVote(Executor executor, LongSupplier timeoutMillis) {
         this.executor = executor;
         this.timeoutMillis = timeoutMillis;

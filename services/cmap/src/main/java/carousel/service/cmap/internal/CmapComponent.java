@@ -16,6 +16,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -56,7 +57,11 @@ public final class CmapComponent implements Cmap {
     public CmapComponent(BundleContext bundle, @Reference KeyStore store) {
         NodeSources.of(node).forEach(sources::add);
         access = new MapAccess(
-                store, sources, node, ForkJoinPool.commonPool(), SourcePoller.delayedExecutor(POLL_INTERVAL_MILLIS));
+                store,
+                sources,
+                node,
+                ForkJoinPool.commonPool(),
+                CompletableFuture.delayedExecutor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
         triggers = List.of(
                 store.track(NodeKeys.DUMP_STATE, WRITTEN, ForkJoinPool.commonPool(), this::dumpState),
                 store.track(NodeKeys.DUMP_FLIGHT_DATA, WRITTEN, Runnable::run, this::dumpFlightData),

@@ -37,11 +37,7 @@ final class CmapMessage {
 
     private CmapMessage() {}
 
-    /**
-     * Builds the message that is sent during synchronisation.
-     *
-     * @param version unsigned; 0 if the configuration has none
-     */
+    /** Builds the synchronisation message. The version is unsigned, and 0 if the configuration has none. */
     static ByteBuffer synchronisation(long version) {
         int length = FIRST_ITEM + VALUE_OFFSET + (version == 0 ? 0 : Long.BYTES);
         ByteBuffer message = RequestHeader.message(SERVICE_ID, MCAST, length);

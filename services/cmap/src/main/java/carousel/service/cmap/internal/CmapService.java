@@ -1,7 +1,7 @@
 package carousel.service.cmap.internal;
 
 import carousel.api.config.ReloadPlan;
-import carousel.api.service.ClusterService;
+import carousel.api.service.AbstractClusterService;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * The cmap service (id 0): maintains the node's keys and exchanges {@code totem.config_version} (config reference 9.5).
  * A node that joins with an older configuration than the other members shuts down before it acts on it.
  */
-final class CmapService implements ClusterService {
+final class CmapService extends AbstractClusterService {
     private static final int FUNCTIONS = 1;
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -34,23 +34,9 @@ final class CmapService implements ClusterService {
     private long highestVersion;
 
     CmapService(NodeAccess node, NodeKeys keys) {
+        super(CmapMessage.SERVICE_ID, "cmap", "corosync configuration map access");
         this.node = node;
         this.keys = keys;
-    }
-
-    @Override
-    public int id() {
-        return CmapMessage.SERVICE_ID;
-    }
-
-    @Override
-    public String name() {
-        return "cmap";
-    }
-
-    @Override
-    public String description() {
-        return "corosync configuration map access";
     }
 
     @Override
@@ -128,9 +114,8 @@ final class CmapService implements ClusterService {
 
     @Override
     public void synchronised() {
-        ServiceContext ring = context;
-        if (ring != null) {
-            keys.services(ring.control().status().services());
+        if (context != null) {
+            keys.services(context.control().status().services());
         }
     }
 

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
@@ -30,11 +29,6 @@ public final class KeyStore implements Icmap {
     private final TreeMap<String, CmapValue> values = new TreeMap<>();
 
     private final Trackers trackers = new Trackers();
-
-    @Activate
-    public KeyStore() {
-        // empty
-    }
 
     @Override
     public synchronized @Nullable CmapValue get(String key) {
@@ -96,11 +90,7 @@ public final class KeyStore implements Icmap {
         return values.subMap(prefix, true, prefix + Character.MAX_VALUE, false);
     }
 
-    /**
-     * Increments or decrements an integer, wrapping around at the limits of its type.
-     *
-     * @param step 1 or -1
-     */
+    /** Adds 1 or -1 to an integer, wrapping around at the limits of its type. */
     synchronized void adjust(String key, int step) {
         CmapValue before = get(key);
         if (before == null) {

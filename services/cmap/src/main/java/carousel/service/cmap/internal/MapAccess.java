@@ -37,15 +37,13 @@ final class MapAccess implements Cmap {
     private final KeyStore store;
     private final Sources sources;
     private final NodeAccess node;
+
+    /** Runs the listeners. */
     private final Executor threads;
+
+    /** Runs a task after the polling interval for counters. */
     private final Executor pollScheduler;
 
-    /**
-     * Creates the access layer.
-     *
-     * @param threads runs the listeners
-     * @param pollScheduler runs a task after the polling interval for counters
-     */
     MapAccess(KeyStore store, Sources sources, NodeAccess node, Executor threads, Executor pollScheduler) {
         this.store = store;
         this.sources = sources;

@@ -34,11 +34,6 @@ final class NodeAccess {
         context = null;
     }
 
-    @Nullable
-    ServiceContext context() {
-        return context;
-    }
-
     void requireNode() {
         if (context == null) {
             throw notRunning();

@@ -65,12 +65,9 @@ final class NodeKeys {
     private void recordAddresses(ClusterConfiguration configuration) {
         for (NodeConfiguration node : configuration.nodes()) {
             StringBuilder text = new StringBuilder();
+            // Corosync's value also ends with a space.
             node.addresses()
-                    .forEach((link, address) -> text.append("r(")
-                            .append(link)
-                            .append(") ip(")
-                            .append(AddressText.of(address))
-                            .append(") ")); // Corosync also has the trailing space
+                    .forEach((link, address) -> text.append("r(" + link + ") ip(" + AddressText.of(address) + ") "));
             addresses.put(node.nodeId(), text.toString());
         }
     }

@@ -5,6 +5,7 @@ import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
 import carousel.api.service.NodeControl;
+import carousel.api.service.NodeStatistics;
 import carousel.api.service.SchedulingMiss;
 import carousel.api.service.ServiceTraffic;
 import carousel.api.totem.RingCounter;
@@ -12,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Maps the ring, link, scheduling and service counters to their cmap keys (services reference 5.4, 5.5). */
 final class NodeSources {
@@ -25,35 +28,27 @@ final class NodeSources {
 
     static List<StatisticsSource> of(NodeAccess node) {
         return List.of(
-                new NodeSource(
+                statistics(
                         node,
-                        CmapMap.STATS,
                         SRP,
                         "totem",
                         control -> ring(control, SRP, RingCounter.Group.SRP),
-                        control -> control.statistics().clearRing()),
-                new NodeSource(
-                        node,
-                        CmapMap.STATS,
-                        PG,
-                        "",
-                        control -> ring(control, PG, RingCounter.Group.PG),
-                        control -> {}), // these are gauges, so there is nothing to clear
-                new NodeSource(
-                        node,
-                        CmapMap.STATS,
-                        KNET,
-                        "knet",
-                        control -> LinkKeys.of(control.status()),
-                        control -> control.statistics().clearLinks()),
-                new NodeSource(
-                        node,
-                        CmapMap.STATS,
-                        SCHEDULING,
-                        "schedmiss",
-                        control -> scheduling(control.statistics().misses()),
-                        control -> control.statistics().clearMisses()),
+                        NodeStatistics::clearRing),
+                // These are gauges, so there is nothing to clear.
+                statistics(node, PG, "", control -> ring(control, PG, RingCounter.Group.PG), counters -> {}),
+                statistics(node, KNET, "knet", control -> LinkKeys.of(control.status()), NodeStatistics::clearLinks),
+                statistics(node, SCHEDULING, "schedmiss", NodeSources::scheduling, NodeStatistics::clearMisses),
                 new NodeSource(node, CmapMap.ICMAP, SERVICES, "", NodeSources::services, control -> {}));
+    }
+
+    private static NodeSource statistics(
+            NodeAccess node,
+            String prefix,
+            String clearName,
+            Function<NodeControl, Map<String, CmapValue>> reading,
+            Consumer<NodeStatistics> clearing) {
+        return new NodeSource(
+                node, CmapMap.STATS, prefix, clearName, reading, control -> clearing.accept(control.statistics()));
     }
 
     private static Map<String, CmapValue> ring(NodeControl control, String prefix, RingCounter.Group group) {
@@ -82,7 +77,8 @@ final class NodeSources {
         };
     }
 
-    private static Map<String, CmapValue> scheduling(List<SchedulingMiss> misses) {
+    private static Map<String, CmapValue> scheduling(NodeControl control) {
+        List<SchedulingMiss> misses = control.statistics().misses();
         Map<String, CmapValue> keys = new HashMap<>();
         for (int i = 0; i < misses.size(); i++) {
             SchedulingMiss miss = misses.get(i);
@@ -99,12 +95,9 @@ final class NodeSources {
             List<ServiceTraffic> functions = control.statistics().traffic(id);
             for (int function = 0; function < functions.size(); function++) {
                 String prefix = SERVICES + name + "." + function;
-                keys.put(
-                        prefix + ".rx",
-                        CmapValue.unsigned64(functions.get(function).received()));
-                keys.put(
-                        prefix + ".tx",
-                        CmapValue.unsigned64(functions.get(function).sent()));
+                ServiceTraffic traffic = functions.get(function);
+                keys.put(prefix + ".rx", CmapValue.unsigned64(traffic.received()));
+                keys.put(prefix + ".tx", CmapValue.unsigned64(traffic.sent()));
             }
         });
         return keys;

@@ -9,11 +9,7 @@ import carousel.api.cmap.CmapValue;
 final class Numbers {
     private Numbers() {}
 
-    /**
-     * Returns the value plus {@code step}, wrapping around at the limits of its type.
-     *
-     * @param key named in the error message if the value is not an integer
-     */
+    /** Returns the key's value plus {@code step}, wrapping around at the limits of its type. */
     static CmapValue adjusted(String key, CmapValue value, int step) {
         if (!(value instanceof CmapValue.IntegerValue number)) {
             throw new CorosyncException(

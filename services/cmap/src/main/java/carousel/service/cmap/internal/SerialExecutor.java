@@ -1,9 +1,7 @@
 package carousel.service.cmap.internal;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,40 +11,23 @@ final class SerialExecutor implements Executor {
 
     private final Executor threads;
 
-    /** Guarded by this. */
-    private final Queue<Runnable> queue = new ArrayDeque<>();
-
-    private boolean running;
+    /** Completes when the task that was submitted last has run. */
+    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
 
     SerialExecutor(Executor threads) {
         this.threads = threads;
     }
 
     @Override
-    public void execute(Runnable task) {
-        synchronized (this) {
-            queue.add(task);
-            if (running) {
-                return;
-            }
-            running = true;
-        }
-        threads.execute(this::runAll);
+    public synchronized void execute(Runnable task) {
+        last = last.thenRunAsync(() -> run(task), threads);
     }
 
-    private void runAll() {
-        for (Runnable task = next(); task != null; task = next()) {
-            try {
-                task.run();
-            } catch (RuntimeException | LinkageError e) {
-                LOG.error("A cmap listener failed", e);
-            }
+    private static void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("A cmap listener failed", e);
         }
-    }
-
-    private synchronized @Nullable Runnable next() {
-        Runnable task = queue.poll();
-        running = task != null;
-        return task;
     }
 }

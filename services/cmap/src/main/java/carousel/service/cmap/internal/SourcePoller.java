@@ -9,10 +9,8 @@ import carousel.api.cmap.CmapValue;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -112,9 +110,5 @@ final class SourcePoller implements CmapTrack {
             throw new CorosyncException(
                     CorosyncStatus.BAD_HANDLE, "The tracker of " + keyOrPrefix + " is already closed.");
         }
-    }
-
-    static Executor delayedExecutor(long millis) {
-        return CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS);
     }
 }

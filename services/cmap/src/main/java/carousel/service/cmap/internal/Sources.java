@@ -7,12 +7,12 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
 import carousel.text.log.Futures;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -27,28 +27,22 @@ final class Sources {
     /** The listeners for keys that sources report as added or deleted. */
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
 
-    /** The subscription to each source that reports its own key changes. Synchronize on this map to access it. */
-    private final Map<StatisticsSource, CmapTrack> announcing = new HashMap<>();
+    /** The subscription to each source that reports its own key changes. */
+    private final Map<StatisticsSource, CmapTrack> announcing = new ConcurrentHashMap<>();
 
     private record Subscriber(CmapMap map, String prefix, CmapListener listener) {}
 
     void add(StatisticsSource source) {
         sources.add(source);
         if (source.announcesKeys()) {
-            CmapTrack track = source.trackKeys(event -> announced(source.map(), event));
-            synchronized (announcing) {
-                announcing.put(source, track);
-            }
+            announcing.put(source, source.trackKeys(event -> announced(source.map(), event)));
         }
     }
 
     /** Removes a source. If it reports its key changes, its remaining keys are reported as deleted. */
     void remove(StatisticsSource source) {
         sources.remove(source);
-        CmapTrack track;
-        synchronized (announcing) {
-            track = announcing.remove(source);
-        }
+        CmapTrack track = announcing.remove(source);
         if (track != null) {
             Futures.logFailure(
                     read(source).thenAccept(keys -> {
@@ -135,11 +129,7 @@ final class Sources {
         }
     }
 
-    /**
-     * Clears the statistics with the given name.
-     *
-     * @param name the name under {@code stats.clear.}; {@code all} clears everything that can be cleared
-     */
+    /** Clears the statistics that have this name under {@code stats.clear.}, or all of them for {@code all}. */
     CompletableFuture<Void> clear(String name) {
         return CompletableFuture.allOf(sources.stream()
                 .filter(source -> source.map() == CmapMap.STATS

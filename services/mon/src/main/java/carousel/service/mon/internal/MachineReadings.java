@@ -21,8 +21,6 @@ final class MachineReadings {
     /**
      * Returns the share of memory and swap that is neither free nor page cache, in whole percent. As in Corosync, which
      * uses libstatgrab, buffers and kernel caches count as used.
-     *
-     * @throws IOException if the values cannot be read
      */
     double memoryUsedPercent() throws IOException {
         Map<String, Long> kibibytes = new HashMap<>();
@@ -49,11 +47,6 @@ final class MachineReadings {
         return field.chars().allMatch(Character::isDigit) ? Long.parseLong(field) : -1;
     }
 
-    /**
-     * Returns the 15-minute load average.
-     *
-     * @throws IOException if the value cannot be read
-     */
     double load15Minutes() throws IOException {
         String text = Files.readString(proc.resolve("loadavg"));
         String[] fields = text.split(" ", -1);

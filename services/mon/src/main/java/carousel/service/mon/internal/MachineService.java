@@ -1,7 +1,7 @@
 package carousel.service.mon.internal;
 
 import carousel.api.cmap.Icmap;
-import carousel.api.service.ClusterService;
+import carousel.api.service.AbstractClusterService;
 import carousel.api.service.ServiceContext;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +11,13 @@ import org.slf4j.Logger;
  * The base of the services that monitor the local machine and send no messages. The cmap service may be bound or
  * unbound on any thread.
  */
-abstract class MachineService implements ClusterService {
+abstract class MachineService extends AbstractClusterService {
     private final Logger log;
     private volatile @Nullable Icmap map;
     private volatile @Nullable ServiceContext context;
 
-    MachineService(Logger log) {
+    MachineService(int id, String name, String description, Logger log) {
+        super(id, name, description);
         this.log = log;
     }
 

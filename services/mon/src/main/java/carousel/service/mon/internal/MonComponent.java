@@ -2,6 +2,7 @@ package carousel.service.mon.internal;
 
 import carousel.api.cmap.Icmap;
 import carousel.api.os.Watchdogs;
+import carousel.api.process.DaemonThreads;
 import carousel.api.service.ClusterService;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,20 +48,12 @@ public final class MonComponent {
     /** How long shutdown waits for pending disk writes. They do not delay closing the watchdog device. */
     private static final long WORKER_TIMEOUT_SECONDS = 2;
 
-    private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "carousel-watchdog");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService worker = Executors.newSingleThreadExecutor(DaemonThreads.named("carousel-watchdog"));
     private final MonService monitoring = new MonService(new MachineReadings(Path.of("/proc")));
     private final WatchdogService watchdog;
     private List<ServiceRegistration<ClusterService>> registrations = List.of();
 
-    /**
-     * Creates the services without registering them.
-     *
-     * @param exitStatus supplies the launcher's exit status; null if another application hosts the framework
-     */
+    /** {@code exitStatus} supplies the launcher's exit status. It is null if another application hosts the node. */
     @Activate
     public MonComponent(
             BundleContext bundle,

@@ -24,7 +24,7 @@ final class MonService extends MachineService {
     private @Nullable CmapTrack track;
 
     MonService(MachineReadings machine) {
-        super(LoggerFactory.getLogger("MON"));
+        super(SERVICE_ID, "mon", "corosync resource monitoring service", LoggerFactory.getLogger("MON"));
         this.machine = machine;
     }
 
@@ -61,20 +61,5 @@ final class MonService extends MachineService {
         if (activeTrack != null) {
             activeTrack.close();
         }
-    }
-
-    @Override
-    public int id() {
-        return SERVICE_ID;
-    }
-
-    @Override
-    public String name() {
-        return "mon";
-    }
-
-    @Override
-    public String description() {
-        return "corosync resource monitoring service";
     }
 }

@@ -49,7 +49,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     private boolean isAwaitingSystem;
 
     WatchdogService(NodeProcess process) {
-        super(LOG);
+        super(SERVICE_ID, "wd", "corosync watchdog service", LOG);
         this.process = process;
     }
 
@@ -137,9 +137,8 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     }
 
     private void recover(String recovery) {
-        WatchdogDevice started = device;
-        if (started != null && stopsKeepalives(recovery)) {
-            process.expiry().compareAndSet(null, started::disarm);
+        if (device != null && stopsKeepalives(recovery)) {
+            process.expiry().compareAndSet(null, device::disarm);
         } else if (recovery.equals("reboot") || recovery.equals("shutdown")) {
             rebootOrPowerOff(recovery);
         }
@@ -214,20 +213,5 @@ final class WatchdogService extends MachineService implements NodeFailureListene
         } else if (expiry != null && process.isExiting().getAsBoolean()) {
             process.worker().execute(expiry);
         }
-    }
-
-    @Override
-    public int id() {
-        return SERVICE_ID;
-    }
-
-    @Override
-    public String name() {
-        return "wd";
-    }
-
-    @Override
-    public String description() {
-        return "corosync watchdog service";
     }
 }

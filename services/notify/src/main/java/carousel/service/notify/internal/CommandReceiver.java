@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs a program for each event. The event's line is the argument, and its fields are passed in the environment
@@ -34,17 +33,9 @@ final class CommandReceiver implements Receiver {
     @Override
     public void send(Notification notification) throws DeliveryException, InterruptedException {
         Process process = start(notification);
-        try {
-            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new DeliveryException(
-                        Kind.TIMED_OUT, "it did not exit within " + timeout.toSeconds() + " s and was killed");
-            }
-        } finally {
-            if (process.isAlive()) {
-                List<ProcessHandle> descendants = process.descendants().toList();
-                process.destroyForcibly();
-                descendants.forEach(ProcessHandle::destroyForcibly);
-            }
+        if (!ChildProcesses.waitOrKill(process, timeout.toMillis())) {
+            throw new DeliveryException(
+                    Kind.TIMED_OUT, "it did not exit within " + timeout.toSeconds() + " s and was killed");
         }
         if (process.exitValue() != 0) {
             throw new DeliveryException(Kind.FAILED, "it exited with status " + process.exitValue());

@@ -2,6 +2,7 @@ package carousel.service.notify.internal;
 
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.node.Node;
+import carousel.api.process.DaemonThreads;
 import java.time.Instant;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -18,9 +19,7 @@ final class FaultWatch implements AutoCloseable {
 
     /** Starts polling. The listener must not block. */
     FaultWatch(Node node, LocalNode local, BiConsumer<ClusterEvent, Instant> listener) {
-        thread = new Thread(() -> poll(node, new FaultTracker(local), listener), "carousel-notify-faults");
-        thread.setDaemon(true);
-        thread.start();
+        thread = DaemonThreads.start("carousel-notify-faults", () -> poll(node, new FaultTracker(local), listener));
     }
 
     private static void poll(Node node, FaultTracker tracker, BiConsumer<ClusterEvent, Instant> listener) {

@@ -1,11 +1,6 @@
 package carousel.service.notify.internal;
 
-/**
- * The node that reports an event.
- *
- * @param name the host name
- * @param id the node id
- */
+/** The host name and node id of the node that reports an event. */
 record LocalNode(String name, int id) {
     @Override
     public String toString() {

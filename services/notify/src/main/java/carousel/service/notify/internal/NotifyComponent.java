@@ -3,6 +3,7 @@ package carousel.service.notify.internal;
 import carousel.api.cmap.Cmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.Node;
+import carousel.api.process.DaemonThreads;
 import carousel.api.quorum.Quorum;
 import carousel.text.log.Futures;
 import java.io.IOException;
@@ -100,8 +101,7 @@ public final class NotifyComponent {
     }
 
     private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "carousel-notify");
-        thread.setDaemon(true);
+        Thread thread = DaemonThreads.named("carousel-notify").newThread(task);
         thread.setUncaughtExceptionHandler((failed, e) -> LOG.error("Notifications could not be started.", e));
         return thread;
     }

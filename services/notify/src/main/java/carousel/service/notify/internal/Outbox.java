@@ -3,6 +3,7 @@ package carousel.service.notify.internal;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import carousel.api.process.DaemonThreads;
 import carousel.service.notify.internal.Backlog.Entry;
 import carousel.service.notify.internal.DeliveryException.Kind;
 import java.time.Instant;
@@ -69,9 +70,7 @@ final class Outbox implements AutoCloseable {
         this.sequence = sequence;
         this.timing = timing;
         this.log = log;
-        this.thread = new Thread(this::run, "carousel-notify-" + name);
-        thread.setDaemon(true);
-        thread.start();
+        this.thread = DaemonThreads.start("carousel-notify-" + name, this::run);
     }
 
     /** Queues an event. Never waits for the receiver. */
@@ -107,8 +106,7 @@ final class Outbox implements AutoCloseable {
         log.warn(
                 "The client {} connects to the node faster than {} accepts the resulting events, perhaps because the"
                         + " receiver runs that client. The client's events are dropped for {} s. Leave"
-                        + " \"application\" out of the receiver's events if it does not"
-                        + " need them.",
+                        + " \"application\" out of the receiver's events if it does not need them.",
                 program,
                 name,
                 FloodGuard.MUTE_SECONDS);
@@ -122,8 +120,8 @@ final class Outbox implements AutoCloseable {
         if (!isFeedbackLogged) {
             isFeedbackLogged = true;
             log.info(
-                    "The receiver {} runs the client {} when it handles an event. To avoid a loop, the receiver is not notified when that"
-                            + " client connects to the node.",
+                    "The receiver {} runs the client {} when it handles an event. To avoid a loop, the receiver is"
+                            + " not notified when that client connects to the node.",
                     name,
                     program);
         }
@@ -263,11 +261,7 @@ final class Outbox implements AutoCloseable {
         return Result.FAILED;
     }
 
-    /**
-     * Waits before the next delivery attempt.
-     *
-     * @param endsForNewEvent whether to shorten the wait to the minimum if an untried event is queued
-     */
+    /** Waits before the next attempt. With {@code endsForNewEvent}, an untried event shortens the wait. */
     private synchronized void backOff(long millis, boolean endsForNewEvent) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (!isClosed) {

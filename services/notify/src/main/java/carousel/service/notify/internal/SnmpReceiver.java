@@ -4,6 +4,7 @@ import carousel.service.notify.internal.DeliveryException.Kind;
 import carousel.service.notify.internal.NotifySettings.SnmpUser;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;
@@ -85,10 +86,10 @@ final class SnmpReceiver implements Receiver {
     static byte[] engineId(String name) {
         byte[] text = name.getBytes(StandardCharsets.UTF_8);
         int length = Math.min(text.length, MAX_TEXT_BYTES);
-        byte[] id = new byte[ENGINE.length + length];
-        System.arraycopy(ENGINE, 0, id, 0, ENGINE.length);
-        System.arraycopy(text, 0, id, ENGINE.length, length);
-        return id;
+        return ByteBuffer.allocate(ENGINE.length + length)
+                .put(ENGINE)
+                .put(text, 0, length)
+                .array();
     }
 
     @Override

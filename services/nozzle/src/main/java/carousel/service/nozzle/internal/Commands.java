@@ -6,10 +6,6 @@ import java.util.List;
 /** Runs external commands and waits for them to exit. */
 @FunctionalInterface
 interface Commands {
-    /**
-     * Runs a command.
-     *
-     * @throws IOException with the command's output if its exit status is not 0
-     */
+    /** Throws an exception with the command's output if its exit status is not 0. */
     void run(List<String> command) throws IOException;
 }

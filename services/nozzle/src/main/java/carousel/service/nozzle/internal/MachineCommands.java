@@ -43,7 +43,7 @@ final class MachineCommands implements Commands {
                 .redirectErrorStream(true)
                 .start();
         try {
-            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            if (!ChildProcesses.waitOrKill(process, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS))) {
                 throw new IOException("it did not exit within " + TIMEOUT_SECONDS + " s");
             }
             if (process.exitValue() != 0) {
@@ -52,11 +52,6 @@ final class MachineCommands implements Commands {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
-        } finally {
-            if (process.isAlive()) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
-            }
         }
     }
 

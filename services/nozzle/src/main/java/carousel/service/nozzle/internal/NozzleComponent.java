@@ -1,6 +1,7 @@
 package carousel.service.nozzle.internal;
 
 import carousel.api.os.VirtualInterfaces;
+import carousel.api.process.DaemonThreads;
 import carousel.api.service.ClusterService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,11 +24,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class NozzleComponent {
     private static final long STOP_TIMEOUT_SECONDS = 30;
 
-    private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "carousel-nozzle");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService worker = Executors.newSingleThreadExecutor(DaemonThreads.named("carousel-nozzle"));
     private final ServiceRegistration<ClusterService> registration;
 
     @Activate

@@ -6,6 +6,7 @@ import carousel.api.knet.Channel;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.os.VirtualInterfaces;
+import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Maintains the virtual Ethernet interface (nozzle) of corosync.conf. Its frames use knet and bypass the ring. */
-final class NozzleService implements LocalService {
+final class NozzleService extends AbstractClusterService implements LocalService {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int SERVICE_ID = 34;
 
@@ -64,19 +65,10 @@ final class NozzleService implements LocalService {
      * @param worker runs tasks one at a time; the tasks may block
      */
     NozzleService(VirtualInterfaces interfaces, Commands commands, Executor worker) {
+        super(SERVICE_ID, "nozzle", "nozzle");
         this.interfaces = interfaces;
         this.commands = commands;
         this.worker = worker;
-    }
-
-    @Override
-    public int id() {
-        return SERVICE_ID;
-    }
-
-    @Override
-    public String name() {
-        return "nozzle";
     }
 
     @Override
@@ -110,9 +102,8 @@ final class NozzleService implements LocalService {
     /** Applies the nozzle section even if it is unchanged, because a setup that failed earlier may succeed now. */
     @Override
     public void configurationReread(ReloadPlan change) {
-        ServiceContext node = context;
-        if (node != null) {
-            apply(node, change.next());
+        if (context != null) {
+            apply(context, change.next());
         }
     }
 
@@ -134,9 +125,8 @@ final class NozzleService implements LocalService {
     }
 
     private void startRetryTimer(long delayMillis) {
-        LoopTimer timer = retry;
-        if (timer != null) {
-            timer.start(TimeUnit.MILLISECONDS.toNanos(delayMillis));
+        if (retry != null) {
+            retry.start(TimeUnit.MILLISECONDS.toNanos(delayMillis));
         }
     }
 
