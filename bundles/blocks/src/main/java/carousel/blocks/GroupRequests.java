@@ -33,7 +33,7 @@ public final class GroupRequests implements AutoCloseable {
     private static final byte RESPONSE = 1;
     private static final byte NO_RESPONSE = 2;
 
-    /** Computes this member's response to a request. */
+    /** Computes this member's response to a request. Usually written as a lambda expression. */
     @FunctionalInterface
     public interface Responder {
         /**

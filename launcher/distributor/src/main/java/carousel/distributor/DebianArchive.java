@@ -86,11 +86,7 @@ final class DebianArchive {
                 .sum();
     }
 
-    /**
-     * Writes the package.
-     *
-     * @param time the modification time of all entries
-     */
+    /** Writes the package, with {@code time} as the modification time of all entries. */
     void write(Path target, Instant time) throws IOException {
         control("md5sums", sums(), FILE_MODE);
         control("conffiles", conffiles(), FILE_MODE);

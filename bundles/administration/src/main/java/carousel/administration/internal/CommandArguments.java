@@ -9,11 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * The parsed arguments of an administration command.
- *
- * @param values the option values, by option name
- */
+/** The parsed arguments of an administration command. {@code values} maps option names to their values. */
 record CommandArguments(String command, boolean help, boolean json, Map<String, String> values, List<String> operands) {
     /** Parses the arguments. {@code valued} names the options that take a value. */
     static CommandArguments parse(String command, String[] arguments, String... valued) throws AdministrationException {

@@ -58,7 +58,6 @@ public final class ConfigCommand {
         this.node = node;
     }
 
-    /** Runs the command. */
     @Descriptor(USAGE)
     public void config(@Descriptor("options") String[] commandLine)
             throws AdministrationException, InterruptedException {

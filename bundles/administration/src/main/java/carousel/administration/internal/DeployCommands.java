@@ -47,7 +47,6 @@ public final class DeployCommands {
         this.node = node;
     }
 
-    /** Deploys a bundle to all nodes, or lists the deployed bundles if no file is given. */
     @Descriptor(USAGE)
     public void deploy(CommandSession session, @Descriptor("options") String[] commandLine)
             throws AdministrationException, InterruptedException {
@@ -79,7 +78,6 @@ public final class DeployCommands {
                         outcome);
     }
 
-    /** Removes a deployed bundle from all nodes. */
     @Descriptor(USAGE)
     public void undeploy(@Descriptor("options") String[] commandLine)
             throws AdministrationException, InterruptedException {

@@ -13,12 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/**
- * Maps between node ids and the names that an administrator uses.
- *
- * @param names the names of all configured nodes, by id
- * @param ring the ids of the ring members
- */
+/** The names of all configured nodes by id, and the ids of the current ring members. */
 record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
     private static final int TIMEOUT_SECONDS = 10;
 

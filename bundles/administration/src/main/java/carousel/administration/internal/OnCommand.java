@@ -44,7 +44,6 @@ public final class OnCommand {
         this.node = node;
     }
 
-    /** Runs the command. */
     @Descriptor(USAGE)
     public void on(@Descriptor("options") String[] commandLine) throws AdministrationException, InterruptedException {
         CommandArguments arguments = CommandArguments.parse("on", commandLine, "--timeout");

@@ -3,6 +3,7 @@ package carousel.administration.internal;
 import carousel.administration.internal.Entry.Deployed;
 import carousel.administration.internal.Entry.Setting;
 import carousel.api.cpg.GroupMember;
+import carousel.api.process.DaemonThreads;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,11 +45,8 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
     private final Configurations configurations;
     private final RemoteCommands commands;
     private final Catalogue catalogue = new Catalogue();
-    private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "carousel-administration");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService worker =
+            Executors.newSingleThreadExecutor(DaemonThreads.named("carousel-administration"));
 
     // These fields are confined to the worker thread.
     private @Nullable Trial trial;

@@ -1,6 +1,7 @@
 package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
+import carousel.api.process.DaemonThreads;
 import carousel.text.log.Futures;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -56,10 +57,9 @@ final class RemoteCommands {
         Capture output = new Capture(exit);
         Capture errors = new Capture(exit);
         CommandSession session = processor.createSession(InputStream.nullInputStream(), output, errors);
-        Thread thread = new Thread(() -> exit.complete(execute(session, request.line(), output)), "carousel-on");
-        thread.setDaemon(true);
         running.put(line, exit);
-        thread.start();
+        Thread thread =
+                DaemonThreads.start("carousel-on", () -> exit.complete(execute(session, request.line(), output)));
         Exit timedOut = new Exit(TIMED_OUT, "interrupted after " + request.timeoutSeconds() + " s");
         Futures.logFailure(
                 exit.completeOnTimeout(timedOut, request.timeoutSeconds(), TimeUnit.SECONDS)

@@ -101,8 +101,7 @@ sealed interface Request {
         return switch (kind) {
             case "begin" -> {
                 if (!(Entry.read(Wire.bytes(bytes)) instanceof Deployed bundle)) {
-                    throw new IllegalArgumentException(
-                            "the request to begin a deployment contains a setting" + " instead of a bundle");
+                    throw new IllegalArgumentException("a deployment begins with a setting instead of a bundle");
                 }
                 yield new Begin(bundle);
             }

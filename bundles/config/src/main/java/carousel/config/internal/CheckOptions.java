@@ -10,12 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The command line of {@code carousel check}.
- *
- * @param transports the names given with {@code --transport}
- * @param isStrict whether a warning makes the check fail
- */
+/** The command line of {@code carousel check}. With {@code isStrict}, a warning makes the check fail. */
 record CheckOptions(
         Path file,
         @Nullable String node,

@@ -38,7 +38,6 @@ public final class IncidentCommand {
         this.console = console;
     }
 
-    /** Runs the command. */
     @Descriptor(USAGE)
     public String incident(CommandSession session, String[] arguments) {
         if (arguments.length == 1 && arguments[0].matches("-h|--help")) {

@@ -42,13 +42,13 @@ import org.slf4j.LoggerFactory;
 
 /** Starts and stops the node, and exits the process after a fatal error. */
 final class NodeLifecycle implements NodeEngine.Owner {
-    /** The lifecycle state. It only moves forward. */
+    /** The lifecycle state. The node never returns to an earlier state. */
     private enum State {
         /** The node has not been created yet, and may be waiting for bundles. */
         STARTING,
         /** The node has been created. */
         RUNNING,
-        /** The component is being deactivated, which stops the node. */
+        /** OSGi is deactivating the node's component, so the node leaves the ring and stops. */
         LEAVING,
         /** The node failed or was killed, and the process exits with the corresponding status. */
         ENDED
@@ -204,7 +204,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         }
     }
 
-    /** Leaves the ring cleanly if the node is running, and waits for that. */
+    /** Makes a running node leave the ring cleanly, and waits until it has left. */
     void leave() {
         boolean processEnds = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() == Bundle.STOPPING;
         if (processEnds) {
@@ -241,7 +241,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         });
     }
 
-    /** Attaches a service now, or when the node is created. */
+    /** Attaches a service to the node. If the node does not exist yet, the service is attached when it is created. */
     void attach(ClusterService service) {
         onLoop(() -> {
             services.add(service);
@@ -326,7 +326,10 @@ final class NodeLifecycle implements NodeEngine.Owner {
         });
     }
 
-    /** Sets the "ready" service property on another thread, because OSGi service listeners may block. */
+    /**
+     * Publishes that the node is ready, as a property of its OSGi service. Uses another thread, because OSGi calls
+     * service listeners synchronously and they may block.
+     */
     private void ready() {
         Futures.logFailure(
                 CompletableFuture.runAsync(registration::publishReady), LOG, "Publishing that the node is ready");
@@ -376,7 +379,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         environment.log(settings);
     }
 
-    /** Notifies systemd after every synchronisation, as Corosync does. */
+    /** Reports to systemd that the node is ready. Like Corosync, repeats this after every ring change. */
     @Override
     public void synchronised() {
         NodeEngine running = node;
@@ -412,7 +415,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         terminate(isDiskAtFault ? ExitStatus.RING_ID : ExitStatus.FATAL);
     }
 
-    /** Records that the node has closed itself. */
+    /** Records that the engine has stopped by itself, so that no further call is passed to it. */
     private void closed() {
         node = null;
         state.set(State.ENDED);

@@ -79,9 +79,8 @@ final class FileSegmentStore implements SegmentStore {
     }
 
     private FileChannel channel() throws IOException {
-        FileChannel open = channel;
-        if (open == null) {
-            open = FileChannel.open(
+        if (channel == null) {
+            channel = FileChannel.open(
                     file,
                     Set.of(
                             StandardOpenOption.READ,
@@ -89,9 +88,8 @@ final class FileSegmentStore implements SegmentStore {
                             StandardOpenOption.CREATE,
                             StandardOpenOption.TRUNCATE_EXISTING),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            channel = open;
         }
-        return open;
+        return channel;
     }
 
     @Override

@@ -28,7 +28,6 @@ public final class LogBridge implements LogListener {
 
     private final LogReaderService reader;
 
-    /** Starts listening to the OSGi log. */
     @Activate
     public LogBridge(@Reference LogReaderService reader) {
         this.reader = reader;

@@ -5,6 +5,7 @@ import carousel.api.log.LogTargets;
 import carousel.api.os.LocalDatagrams;
 import carousel.logging.FileSink;
 import carousel.logging.NodeLog;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,9 +49,6 @@ public final class LogTargetsComponent implements LogTargets {
     /** Written while holding this object's lock. */
     private volatile @Nullable TargetPlan plan;
 
-    /** Guarded by this. Completes when the previous targets are closed. */
-    private CompletableFuture<Void> closing = CompletableFuture.completedFuture(null);
-
     @Activate
     public LogTargetsComponent(@Reference FlightRecorderComponent flightRecorder) {
         this(NodeLog.process(), flightRecorder, SYSLOG, hostName(), JournalStream.isStandardError());
@@ -91,8 +89,9 @@ public final class LogTargetsComponent implements LogTargets {
                 format -> facility -> new SyslogSink(syslogAddress, () -> datagrams, facility, format));
         TargetPlan previous = plan;
         plan = next;
-        closing = CompletableFuture.allOf(
-                log.route(next.routing()).thenRun(() -> close(previous)), flightRecorder.record(settings.blackbox()));
+        Futures.logFailure(
+                log.route(next.routing()).thenRun(() -> close(previous)), LOGGER, "Changing the log targets");
+        Futures.logFailure(flightRecorder.record(settings.blackbox()), LOGGER, "Switching the flight recorder");
     }
 
     private static void close(@Nullable TargetPlan plan) {
@@ -131,7 +130,7 @@ public final class LogTargetsComponent implements LogTargets {
     synchronized void deactivate() {
         TargetPlan last = plan;
         plan = null;
-        closing = CompletableFuture.allOf(
+        CompletableFuture<Void> closing = CompletableFuture.allOf(
                 log.routeToStandardError().thenRun(() -> close(last)), flightRecorder.record(false));
         try {
             closing.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -64,9 +64,8 @@ final class SyslogSink implements LogSink, AutoCloseable {
                 close();
             }
         }
-        LocalDatagramSocket connected = connect();
-        socket = connected;
-        connected.send(datagram);
+        socket = connect();
+        socket.send(datagram);
     }
 
     private LocalDatagramSocket connect() throws IOException {

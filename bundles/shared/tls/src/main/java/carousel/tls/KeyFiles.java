@@ -17,22 +17,16 @@ public final class KeyFiles {
      * @throws IOException if the file cannot be read or is too short; the message is meant for the administrator
      */
     public static byte[] read(Path file) throws IOException {
-        return checkLength(readBytes(file), file.toString());
-    }
-
-    private static byte[] readBytes(Path file) throws IOException {
+        byte[] key;
         try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(CryptoSettings.MAX_KEY_BYTES);
+            key = in.readNBytes(CryptoSettings.MAX_KEY_BYTES);
         } catch (IOException e) {
             String reason = FileErrors.reason(e);
             throw new IOException(file + " cannot be read (" + reason + "). Create it with corosync-keygen.", e);
         }
-    }
-
-    private static byte[] checkLength(byte[] key, String fileName) throws IOException {
         if (key.length < CryptoSettings.MIN_KEY_BYTES) {
-            throw new IOException(fileName + " has " + key.length + " bytes, expected at least "
-                    + CryptoSettings.MIN_KEY_BYTES + ".");
+            throw new IOException(
+                    file + " has " + key.length + " bytes, expected at least " + CryptoSettings.MIN_KEY_BYTES + ".");
         }
         return key;
     }

@@ -188,9 +188,8 @@ final class UdpLinks implements Links {
             return;
         }
         Peer peer = peers.get(hostId);
-        Sockets open = sockets;
-        if (peer != null && open != null) {
-            send(open, message, peer);
+        if (peer != null && sockets != null) {
+            send(sockets, message, peer);
         }
     }
 

@@ -24,6 +24,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 /** Opens the {@code udp} or {@code udpu} link that {@code corosync.conf} describes. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 public final class UdpLinksComponent implements DirectLinksFactory {
+    static final String DEFAULT_TTL = "1";
     private static final int DSCP_SHIFT = 2;
 
     /** Sets the priority of sockets. Null if the C library cannot be called. */
@@ -44,7 +45,7 @@ public final class UdpLinksComponent implements DirectLinksFactory {
         LinkAddresses addresses = new LinkAddresses(
                 local,
                 group(configuration, section, local),
-                Integer.parseInt(configuration.keys().getOrDefault(section + "ttl", "1")),
+                Integer.parseInt(configuration.keys().getOrDefault(section + "ttl", DEFAULT_TTL)),
                 configuration.knet().ipDscp() << DSCP_SHIFT);
         UdpLinks links = new UdpLinks(
                 configuration, loop, listener, addresses, receiver -> new UdpSockets(addresses, marks, loop, receiver));

@@ -2,6 +2,7 @@ package carousel.totemudp.internal;
 
 import carousel.api.config.AddressText;
 import carousel.api.loop.EventLoop;
+import carousel.api.process.DaemonThreads;
 import carousel.api.transport.SocketMarks;
 import carousel.loop.PacketBatches;
 import java.io.IOException;
@@ -69,10 +70,7 @@ final class UdpSockets implements Sockets {
         }
         own = first;
         group = second;
-        Thread thread =
-                new Thread(this::run, "carousel-udp-" + addresses.local().getPort());
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("carousel-udp-" + addresses.local().getPort(), this::run);
     }
 
     private static DatagramChannel open(ProtocolFamily family) throws IOException {

@@ -123,7 +123,10 @@ public final class ConfigurationCheck {
 
         warnings.addAll(0, problems.notes());
         warnAboutOldKeys();
-        warnings.addAll(KeysWithoutEffect.warnings(keys));
+        String load = keys.text("pload.count", "");
+        if (!Set.of("", "0", "off").contains(load)) {
+            warnings.add("pload.count " + load + " has no effect in this version: there is no load generator.");
+        }
         int localIndex = nodes.localIndex();
         var configurations = nodes.configurations();
         int localNodeId = configurations.get(localIndex).nodeId();
@@ -194,22 +197,16 @@ public final class ConfigurationCheck {
     }
 
     private LinkPolicy linkPolicy(String linkMode) {
-        switch (linkMode) {
-            case "passive" -> {
-                return LinkPolicy.PASSIVE;
-            }
-            case "active" -> {
-                return LinkPolicy.ACTIVE;
-            }
-            case "rr" -> {
-                return LinkPolicy.RR;
-            }
+        return switch (linkMode) {
+            case "passive" -> LinkPolicy.PASSIVE;
+            case "active" -> LinkPolicy.ACTIVE;
+            case "rr" -> LinkPolicy.RR;
             default -> {
                 problems.invalid("The Knet link mode \"" + linkMode
                         + "\" specified is invalid.  It must be active, passive or rr.");
-                return LinkPolicy.PASSIVE;
+                yield LinkPolicy.PASSIVE;
             }
-        }
+        };
     }
 
     private long pmtudIntervalMillis() {

@@ -108,7 +108,7 @@ public final class LinkSections {
     private void validateMulticast(int link, Problems problems) {
         boolean hasAddress = keys.text("totem.cluster_name") != null
                 || keys.text(key(link, "mcastaddr")) != null
-                || "yes".equals(keys.text(key(link, "broadcast")));
+                || isBroadcast(link);
         if (!hasAddress) {
             problems.invalid("No multicast address specified for interface " + link);
         }
@@ -158,8 +158,7 @@ public final class LinkSections {
      * two per link. Corosync does this even with knet, which does not use broadcast.
      */
     private int port(int link) {
-        boolean usesAlternatePorts =
-                IntStream.rangeClosed(0, link).anyMatch(before -> "yes".equals(keys.text(key(before, "broadcast"))));
+        boolean usesAlternatePorts = IntStream.rangeClosed(0, link).anyMatch(this::isBroadcast);
         return keys.intOrDefault(key(link, "mcastport"), BASE_PORT + (usesAlternatePorts ? 2 * link : link));
     }
 

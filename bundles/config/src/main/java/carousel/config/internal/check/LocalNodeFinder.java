@@ -3,13 +3,14 @@ package carousel.config.internal.check;
 import carousel.api.config.AddressText;
 import carousel.config.internal.host.HostSystem;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the local node in the nodelist by applying Corosync's matching rules in order (config reference 6). */
@@ -20,9 +21,9 @@ final class LocalNodeFinder {
 
     LocalNodeFinder(List<NodeEntry> nodes, HostSystem host, NameTable names) {
         // Corosync walks its keys in byte order: node 10 comes before node 2.
-        List<NodeEntry> inKeyOrder = new ArrayList<>(nodes);
-        inKeyOrder.sort(Comparator.comparing(node -> Integer.toString(node.position())));
-        this.nodes = inKeyOrder;
+        this.nodes = nodes.stream()
+                .sorted(Comparator.comparing(node -> Integer.toString(node.position())))
+                .toList();
         this.host = host;
         this.names = names;
     }
@@ -100,15 +101,9 @@ final class LocalNodeFinder {
 
     /** Returns the strings that identify a node: its name and the address of link 0. Other links are not compared. */
     private static List<String> identifiers(NodeEntry node) {
-        List<String> texts = new ArrayList<>(2);
-        if (node.name() != null) {
-            texts.add(node.name());
-        }
-        String firstAddress = node.addresses().get(0);
-        if (firstAddress != null) {
-            texts.add(firstAddress);
-        }
-        return texts;
+        return Stream.of(node.name(), node.addresses().get(0))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private static String shorten(String name) {

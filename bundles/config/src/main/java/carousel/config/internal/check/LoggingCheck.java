@@ -42,7 +42,6 @@ final class LoggingCheck {
             "kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp");
 
     private static final int FIRST_LOCAL_FACILITY = 16;
-    private static final int LOCAL_FACILITIES = 8;
 
     private final ConfigurationKeys keys;
     private final Problems problems;
@@ -144,12 +143,9 @@ final class LoggingCheck {
         if (value == null) {
             return defaultValue;
         }
-        int number = FACILITIES.indexOf(value);
-        for (int local = 0; local < LOCAL_FACILITIES; local++) {
-            if (value.equals("local" + local)) {
-                number = FIRST_LOCAL_FACILITY + local;
-            }
-        }
+        int number = value.matches("local[0-7]")
+                ? FIRST_LOCAL_FACILITY + value.charAt("local".length()) - '0'
+                : FACILITIES.indexOf(value);
         if (number < 0) {
             problems.logging("unknown syslog facility specified.");
         }
@@ -218,20 +214,14 @@ final class LoggingCheck {
         if (value == null) {
             return defaultValue;
         }
-        switch (value) {
-            case "off" -> {
-                return Debug.OFF;
-            }
-            case "on" -> {
-                return Debug.ON;
-            }
-            case "trace" -> {
-                return Debug.TRACE;
-            }
+        return switch (value) {
+            case "off" -> Debug.OFF;
+            case "on" -> Debug.ON;
+            case "trace" -> Debug.TRACE;
             default -> {
                 problems.logging("unknown value for debug.");
-                return defaultValue;
+                yield defaultValue;
             }
-        }
+        };
     }
 }

@@ -1,6 +1,7 @@
 package carousel.config.internal.check;
 
 import carousel.api.os.HostNames;
+import carousel.api.process.DaemonThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -31,7 +32,12 @@ public final class NameLookup {
     private final Supplier<HostNames> resolver;
     private final long timeoutMillis;
     private final Executor threads = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), NameLookup::thread);
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            DaemonThreads.named("carousel-names"));
 
     /**
      * @param resolver supplies the resolver, which may change between lookups
@@ -64,12 +70,6 @@ public final class NameLookup {
                             .forEach(result -> result.join().storeIn(table));
                     table.markMissingAsUnanswered();
                 });
-    }
-
-    private static Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "carousel-names");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private static LookupResult addresses(HostNames names, String name) {

@@ -264,7 +264,6 @@ final class NodeList {
     }
 
     private SortedMap<Integer, InetAddress> addressesOf(NodeEntry entry) {
-        SortedMap<Integer, InetAddress> addresses = resolved.get(entry.position());
-        return addresses == null ? new TreeMap<>() : addresses;
+        return resolved.getOrDefault(entry.position(), new TreeMap<>());
     }
 }

@@ -74,13 +74,11 @@ final class QuorumSection {
 
     private TieBreakerNode tieBreakerNode() {
         String text = keys.text("quorum.auto_tie_breaker_node", "lowest");
-        if (text.equals("lowest")) {
-            return new TieBreakerNode(TieBreakerNode.Choice.LOWEST, List.of());
-        }
-        if (text.equals("highest")) {
-            return new TieBreakerNode(TieBreakerNode.Choice.HIGHEST, List.of());
-        }
-        return new TieBreakerNode(TieBreakerNode.Choice.LIST, leadingIds(text));
+        return switch (text) {
+            case "lowest" -> new TieBreakerNode(TieBreakerNode.Choice.LOWEST, List.of());
+            case "highest" -> new TieBreakerNode(TieBreakerNode.Choice.HIGHEST, List.of());
+            default -> new TieBreakerNode(TieBreakerNode.Choice.LIST, leadingIds(text));
+        };
     }
 
     /**

@@ -33,21 +33,15 @@ final class SystemSection {
     }
 
     private static int priority(String text, Problems problems) {
-        switch (text) {
-            case "max" -> {
-                return SystemConfiguration.MAX_PRIORITY;
-            }
-            case "min" -> {
-                return SystemConfiguration.MIN_PRIORITY;
-            }
-            default -> {
-                try {
-                    return (int) NumberType.I32.parse("system.priority", text).number();
-                } catch (InvalidLineException e) {
-                    problems.plain("Priority value " + text + " is invalid");
-                    return SystemConfiguration.MAX_PRIORITY;
-                }
-            }
+        try {
+            return switch (text) {
+                case "max" -> SystemConfiguration.MAX_PRIORITY;
+                case "min" -> SystemConfiguration.MIN_PRIORITY;
+                default -> (int) NumberType.I32.parse("system.priority", text).number();
+            };
+        } catch (InvalidLineException e) {
+            problems.plain("Priority value " + text + " is invalid");
+            return SystemConfiguration.MAX_PRIORITY;
         }
     }
 }

@@ -99,7 +99,6 @@ public final class ConfigurationKeys {
         return (int) Math.min(numberOrDefault(key, defaultValue), Integer.MAX_VALUE);
     }
 
-    /** Returns the keys that start with a prefix. */
     public NavigableMap<String, String> withPrefix(String prefix) {
         return texts.subMap(prefix, true, prefix + Character.MAX_VALUE, false);
     }
@@ -121,7 +120,6 @@ public final class ConfigurationKeys {
         }
     }
 
-    /** Removes a key. */
     public void remove(String key) {
         texts.remove(key);
         numbers.remove(key);

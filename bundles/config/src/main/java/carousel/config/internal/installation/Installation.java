@@ -16,11 +16,7 @@ import java.util.stream.Stream;
 
 /** The bundles and settings files that a node would start with. */
 public final class Installation {
-    /**
-     * The directories of a node, as the options of {@code carousel-node} name them.
-     *
-     * @param home the distribution
-     */
+    /** The distribution's directory ({@code home}), and those that the options of {@code carousel-node} name. */
     public record Directories(Path home, Path etc, Path deploy, Path state) {}
 
     private final Directories directories;

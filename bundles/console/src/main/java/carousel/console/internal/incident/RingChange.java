@@ -20,11 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One membership change, reconstructed from the nodes' recordings.
- *
- * @param epochMicros the time of its first join message
- */
+/** One membership change, reconstructed from the nodes' recordings. Its time is that of its first join message. */
 record RingChange(long epochMicros, List<Row> rows) {
     static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);

@@ -1,5 +1,6 @@
 package carousel.console.internal.support;
 
+import carousel.api.process.DaemonThreads;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -33,10 +34,6 @@ public final class Blocking {
     }
 
     public static ThreadFactory threads(String name) {
-        return task -> {
-            Thread thread = new Thread(task, "carousel-console-" + name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return DaemonThreads.named("carousel-console-" + name);
     }
 }

@@ -5,12 +5,7 @@ import carousel.api.knet.Route;
 import carousel.api.totem.QuarantinedNode;
 import java.util.List;
 
-/**
- * The part of this node's diagnosis that the web console shows.
- *
- * @param faults the most urgent faults
- * @param quarantined the ids of the quarantined nodes
- */
+/** The most urgent faults, the relayed paths and the ids of the quarantined nodes, as the web console shows them. */
 record Health(List<Fault> faults, List<Relay> relays, List<Integer> quarantined) {
     private static final int MAX_FAULTS = 20;
 

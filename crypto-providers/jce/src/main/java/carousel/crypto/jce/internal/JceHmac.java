@@ -17,11 +17,7 @@ final class JceHmac implements PacketHmac {
     private final HmacPads pads;
     private final byte[] inner;
 
-    /**
-     * Creates an HMAC for a key.
-     *
-     * @throws GeneralSecurityException if the runtime lacks the hash
-     */
+    /** Throws if the runtime lacks the hash. */
     JceHmac(HashAlgorithm hash, byte[] key) throws GeneralSecurityException {
         digest = MessageDigest.getInstance(nameOf(hash));
         inner = new byte[hash.hashBytes()];
