@@ -1,0 +1,61 @@
+package carousel.service.sam.internal.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import carousel.api.sam.Application;
+import carousel.itest.doubles.ManualPage;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Checks the table of settings in docs/sam.md against the parser. */
+class SettingsPageTest {
+    /** Returns the fewest settings that allow {@code key}. The key {@code interval} needs a health check. */
+    private static Map<String, String> base(String key) {
+        Map<String, String> keys = new HashMap<>(Map.of("name", "app", "command", "true"));
+        if (key.equals("interval")) {
+            keys.put("health", "heartbeat");
+        }
+        return keys;
+    }
+
+    private static Application parse(Map<String, String> keys) {
+        return ApplicationKeys.parse(keys, (mainClass, classPath, options) -> List.of("java", mainClass));
+    }
+
+    private static Application with(String key, String value) {
+        Map<String, String> keys = base(key);
+        keys.put(key, value);
+        return parse(keys);
+    }
+
+    @Test
+    void omittingAKeyGivesTheDocumentedDefault() throws IOException {
+        Map<String, String> documented = ManualPage.defaults("sam.md", "## Settings");
+        for (String key : ApplicationKeys.of(parse(base("interval"))).keySet()) {
+            if (!base("").containsKey(key)) {
+                String actual = ApplicationKeys.of(parse(base(key))).getOrDefault(key, "");
+                assertEquals(actual.isEmpty() ? "<none>" : actual, documented.get(key), key);
+            }
+        }
+        assertEquals("<required>", documented.get("name"));
+        assertThrows(IllegalArgumentException.class, () -> parse(Map.of("command", "true")));
+    }
+
+    @Test
+    void durationsAndCountsTakeOnlyNumbersAndChangeTheSettings() throws IOException {
+        Map<String, String> numeric = ManualPage.defaults("sam.md", "## Settings");
+        numeric.values().removeIf(value -> !value.matches("[0-9]+"));
+        assertFalse(numeric.isEmpty());
+        numeric.forEach((key, value) -> {
+            assertThrows(IllegalArgumentException.class, () -> with(key, "many"), key);
+            // A reload restarts exactly those applications whose settings differ.
+            assertNotEquals(parse(base(key)), with(key, Long.toString(Long.parseLong(value) + 1)), key);
+        });
+    }
+}
