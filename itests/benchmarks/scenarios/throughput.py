@@ -31,30 +31,30 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     )
     add("--crypto", type=options.names, default="none,aes256/sha256", metavar="A,B", help="(default: %(default)s)")
     add("--members", choices=("one", "all"), default="all", help="a member on node 1 only, or on all (default: all)")
-    options.add_duration(parser, run_seconds=1, warm_up_seconds=10)
+    options.add_duration(parser, run_seconds=1, warm_up_seconds=20)
     systems.add_arguments(parser)
 
 
-def create_senders(session: Session, cluster: Cluster, receivers: tuple[int, ...]) -> dict[str, Sender]:
-    if cluster.system.name == CAROUSEL:
-        return {
-            C_CLIENT: ClientSender(session, cluster, receivers),
-            IN_PROCESS: InProcessSender(session, cluster, receivers),
-        }
-    if cluster.system.name == BASELINE:
-        return {BASELINE: InProcessSender(session, cluster, receivers)}
-    return {COROSYNC: ClientSender(session, cluster, receivers)}
+def prepare_senders(session: Session, cluster: Cluster) -> dict[str, Sender]:
+    """Returns the senders by column. The baseline gets the same warm-up as this tree, with both kinds of sender."""
+    arguments = session.options
+    receivers = (2, 3) if arguments.members == "all" else ()
+    client = ClientSender(session, cluster, receivers)
+    if not cluster.system.tree:
+        return {COROSYNC: client}
+    bundle = InProcessSender(session, cluster, receivers)
+    for size in arguments.sizes if arguments.warm_up else ():
+        seconds = arguments.warm_up / len(arguments.sizes) / 2
+        client.flood(size, seconds)
+        bundle.flood(size, seconds)
+    return {C_CLIENT: client, IN_PROCESS: bundle} if cluster.system.name == CAROUSEL else {BASELINE: bundle}
 
 
 def measure(session: Session, clusters: list[Cluster], prefix: str, table: Table) -> None:
     arguments = session.options
     senders: dict[str, Sender] = {}
     for cluster in clusters:
-        senders |= create_senders(session, cluster, (2, 3) if arguments.members == "all" else ())
-    for sender in senders.values():
-        if sender.cluster.system.tree and arguments.warm_up:
-            for size in arguments.sizes:
-                sender.flood(size, arguments.warm_up / len(arguments.sizes))
+        senders |= prepare_senders(session, cluster)
     for _ in session.rounds():
         for size in arguments.sizes:
             for column, sender in senders.items():
