@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,15 +35,29 @@ final class CmapIpcSession implements IpcSession {
      */
     private static final CmapValue ANY_VALUE = CmapValue.of("");
 
+    /** How long after the start of an iteration its counters may be returned instead of current ones. */
+    static final long MAX_SNAPSHOT_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private record Track(CmapTrack track, long clientHandle) {}
+
+    private record Iteration(Iterator<Map.Entry<String, CmapValue>> entries, long startedNanos) {}
+
+    /** A counter from an iteration's snapshot. */
+    private record ListedCounter(String key, CmapValue value, long readNanos) {}
 
     private final Cmap cmap;
     private final IpcClient client;
     private final Replies replies;
-    private final Map<Long, Iterator<Map.Entry<String, CmapValue>>> iterations = new HashMap<>();
+    private final Map<Long, Iteration> iterations = new HashMap<>();
     private final Map<Long, Track> tracks = new HashMap<>();
     private CmapMap map = CmapMap.ICMAP;
     private long lastHandle;
+
+    /**
+     * The counter that the previous request listed, or null. Tools request the value of each key that they list, and
+     * reading one counter reads all counters of its source. Such a request is therefore served from the snapshot.
+     */
+    private @Nullable ListedCounter listed;
 
     CmapIpcSession(Cmap cmap, IpcClient client) {
         this.cmap = cmap;
@@ -52,10 +67,12 @@ final class CmapIpcSession implements IpcSession {
 
     @Override
     public Progress request(int requestId, ByteBuffer request) {
+        ListedCounter justListed = listed;
+        listed = null;
         return switch (requestId) {
             case CmapRequests.SET -> set(request);
             case CmapRequests.DELETE -> delete(request);
-            case CmapRequests.GET -> get(request);
+            case CmapRequests.GET -> get(request, justListed);
             case CmapRequests.ADJUST -> adjust(request);
             case CmapRequests.ITERATE -> iterate(request);
             case CmapRequests.NEXT -> next(request);
@@ -91,7 +108,7 @@ final class CmapIpcSession implements IpcSession {
                 : status(CmapResponses.DELETED, cmap.delete(map, key));
     }
 
-    private Progress get(ByteBuffer request) {
+    private Progress get(ByteBuffer request, @Nullable ListedCounter justListed) {
         String key = CmapRequests.name(request);
         long wanted = CmapRequests.valueLength(request);
         if (key == null) {
@@ -101,6 +118,11 @@ final class CmapIpcSession implements IpcSession {
             return replies.now(CmapResponses.getError(CorosyncStatus.INVALID_PARAM));
         }
         int capacityBytes = (int) wanted;
+        if (justListed != null
+                && justListed.key().equals(key)
+                && client.loop().nanoTime() - justListed.readNanos() <= MAX_SNAPSHOT_AGE_NANOS) {
+            return replies.now(CmapResponses.value(justListed.value(), capacityBytes));
+        }
         return replies.when(
                 cmap.get(map, key), value -> CmapResponses.value(value, capacityBytes), CmapIpcSession::getError);
     }
@@ -136,25 +158,30 @@ final class CmapIpcSession implements IpcSession {
         if (prefix == null) {
             return replies.now(CmapResponses.handleError(CmapResponses.ITERATION, CorosyncStatus.NAME_TOO_LONG));
         }
+        long startedNanos = client.loop().nanoTime();
         return replies.when(
                 cmap.entries(map, prefix),
                 entries -> {
-                    iterations.put(++lastHandle, entries.entrySet().iterator());
+                    iterations.put(
+                            ++lastHandle, new Iteration(entries.entrySet().iterator(), startedNanos));
                     return CmapResponses.handle(CmapResponses.ITERATION, lastHandle);
                 },
                 status -> CmapResponses.handleError(CmapResponses.ITERATION, status));
     }
 
     private Progress next(ByteBuffer request) {
-        Iterator<Map.Entry<String, CmapValue>> iteration = iterations.get(CmapRequests.handle(request));
+        Iteration iteration = iterations.get(CmapRequests.handle(request));
         if (iteration == null) {
             return replies.now(CmapResponses.nextError(CorosyncStatus.BAD_HANDLE.number()));
         }
-        if (!iteration.hasNext()) {
+        if (!iteration.entries().hasNext()) {
             return replies.now(CmapResponses.nextError(CmapResponses.NO_SECTIONS));
         }
-        Map.Entry<String, CmapValue> entry = iteration.next();
+        Map.Entry<String, CmapValue> entry = iteration.entries().next();
         CmapValue value = entry.getValue();
+        if (map == CmapMap.STATS) {
+            listed = new ListedCounter(entry.getKey(), value, iteration.startedNanos());
+        }
         boolean counterText = map == CmapMap.STATS && value.type() == CmapType.STRING;
         return replies.now(CmapResponses.next(
                 entry.getKey(),

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,9 @@ final class CmapScript extends Script implements Cmap {
 
     private final Map<Long, CmapListener> listeners = new HashMap<>();
 
+    /** The keys that iterations over the stats map returned. The server may read them from the iteration's snapshot. */
+    private final Set<String> listedCounters = new HashSet<>();
+
     CmapScript(Transcript transcript) {
         super(transcript);
     }
@@ -41,6 +45,10 @@ final class CmapScript extends Script implements Cmap {
 
     @Override
     List<String> receivedRequests() {
+        if (request().name().equals("REQ_GET")
+                && listedCounters.contains(request().fields().text("key"))) {
+            return List.of();
+        }
         return List.of("REQ_SET", "REQ_DELETE", "REQ_GET", "REQ_ADJUST_INT", "REQ_ITER_INIT", "REQ_TRACK_ADD");
     }
 
@@ -95,6 +103,9 @@ final class CmapScript extends Script implements Cmap {
             NavigableMap<String, CmapValue> entries = new TreeMap<>();
             for (MessageFields next : transcript.answersWith(answer.number("handle"), request(), "REQ_ITER_NEXT")) {
                 entries.put(next.text("key"), value(next.integer("type"), new byte[next.integer("length")], true));
+            }
+            if (map == CmapMap.STATS) {
+                listedCounters.addAll(entries.keySet());
             }
             return entries;
         });
