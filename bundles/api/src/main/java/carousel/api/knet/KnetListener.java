@@ -48,7 +48,8 @@ public interface KnetListener {
 
     /**
      * Reports that the measurements of {@link Knet#connectivity} may have changed. Called about every 100 ms while a
-     * path is suspect, and within 100 ms of a peer's report.
+     * path is suspect, and within 100 ms of a peer's report. A peer that has been silent for the token timeout causes
+     * calls only while {@link Connectivity#probeAll} is being called.
      */
     default void connectivityChanged() {}
 }

@@ -109,7 +109,9 @@ public final class ConnectivityMonitor implements Connectivity {
         }
         long now = loop.nanoTime();
         pauses.check(now);
-        long watchNanos = 2 * TimeUnit.MILLISECONDS.toNanos(settings.tokenMillis());
+        long tokenNanos = TimeUnit.MILLISECONDS.toNanos(settings.tokenMillis());
+        long watchNanos = 2 * tokenNanos;
+        boolean isRingWaiting = now - requestNanos < Math.max(3 * TICK_NANOS, tokenNanos / 10);
         long roundNanos = prober.roundNanos();
         boolean canSend = control.canSend();
         boolean isBusy = false;
@@ -122,14 +124,21 @@ public final class ConnectivityMonitor implements Connectivity {
             long silenceNanos = host.silence.wallNanos(now);
             boolean isWatched = silenceNanos >= WATCH_FROM_NANOS
                     && (silenceNanos < watchNanos || now - requestNanos < REQUEST_NANOS);
-            isBusy |= prober.tick(host, now, isWatched);
-            isBusy |= router.tick(host, now, watchNanos);
-            reporter.observe(host, now, isWatched, roundNanos);
+            boolean isHostBusy = prober.tick(host, now, isWatched);
+            isHostBusy |= router.tick(host, now, watchNanos);
+            isBusy |= isHostBusy;
+            // Once the ring has dealt with a silent peer, further news of it would only slow down the synchronisation.
+            boolean isOfInterest = isRingWaiting || silenceNanos < tokenNanos;
+            hasNews |= isHostBusy && isOfInterest;
+            reporter.observe(host, now, isWatched);
+            if (isWatched && isOfInterest) {
+                reporter.repeatSilence(host, now, roundNanos);
+            }
         }
         if (reporter.tick(now) || isBusy) {
             wake();
         }
-        if (isBusy || hasNews) {
+        if (hasNews) {
             hasNews = false;
             listener.connectivityChanged();
         }

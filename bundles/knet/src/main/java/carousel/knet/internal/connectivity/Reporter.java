@@ -110,19 +110,15 @@ final class Reporter {
      * Schedules a report about a host if its measurements have changed, and a complete report to that host if one is
      * due.
      *
-     * @param isWatched whether the host is silent. It is then reported repeatedly, because the other peers need to know
-     *     for how long
-     * @param roundNanos the interval between those reports, except when the silence reaches the token timeout
+     * @param isWatched whether the host is silent. The start and the end of a silence are changes too
      */
-    void observe(Host host, long now, boolean isWatched, long roundNanos) {
+    void observe(Host host, long now, boolean isWatched) {
         Progress progress = progressOf(host);
         long fingerprint = fingerprint(host, now);
         if (isWatched != progress.wasWatched || fingerprint != progress.fingerprint) {
             progress.fingerprint = fingerprint;
             progress.wasWatched = isWatched;
             progress.entryRepetitions = REPETITIONS;
-        } else if (isWatched && isSilenceDue(host, now, progress.lastEntryNanos, roundNanos)) {
-            progress.entryRepetitions = Math.max(1, progress.entryRepetitions);
         }
         boolean isListening = host.isCapable() && host.isReachable() && host.isResponding(now);
         if (isListening && !progress.wasListening) {
@@ -140,12 +136,18 @@ final class Reporter {
         return Math.max(MIN_PERIOD_NANOS, PERIOD_PER_HOST_NANOS * (hosts.all().length + 1));
     }
 
-    /** Rounds are counted from a fixed origin, so that all silent peers share one report. */
-    private boolean isSilenceDue(Host host, long now, long lastEntryNanos, long roundNanos) {
+    /**
+     * Schedules a report about a silent host once per round, and continuously when its silence reaches the token
+     * timeout. Rounds are counted from a fixed origin, so that all silent hosts share one report.
+     */
+    void repeatSilence(Host host, long now, long roundNanos) {
+        Progress progress = progressOf(host);
         long tokenNanos = MILLISECONDS.toNanos(settings.tokenMillis());
         long silenceNanos = host.silence.runningNanos(now);
-        return (silenceNanos >= tokenNanos && silenceNanos < tokenNanos * 4 / 3)
-                || Math.floorDiv(now, roundNanos) != Math.floorDiv(lastEntryNanos, roundNanos);
+        if ((silenceNanos >= tokenNanos && silenceNanos < tokenNanos * 4 / 3)
+                || Math.floorDiv(now, roundNanos) != Math.floorDiv(progress.lastEntryNanos, roundNanos)) {
+            progress.entryRepetitions = Math.max(1, progress.entryRepetitions);
+        }
     }
 
     /** Sends the reports that are due. Returns whether more are pending. */

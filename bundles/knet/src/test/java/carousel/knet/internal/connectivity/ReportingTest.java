@@ -173,6 +173,17 @@ class ReportingTest {
     }
 
     @Test
+    void stopsReportingASilentPeerWhenTheRingNoLongerWaitsForIt() {
+        Mesh mesh = Mesh.started(3, 1);
+        mesh.drop = packet -> packet.touches(3);
+        mesh.runStalled(3750);
+        mesh.run(2000);
+        assertEquals(3750, mesh.node(2).connectivity.reportedUnansweredNanos(1, 3) / 1e6, 400);
+        mesh.runStalled(500);
+        assertTrue(mesh.node(2).connectivity.reportedUnansweredNanos(1, 3) > 5_750_000_000L);
+    }
+
+    @Test
     void reportsAPeerWithAnotherKey() {
         Mesh mesh = new Mesh(3, 1);
         for (int id = 1; id <= 3; id++) {
