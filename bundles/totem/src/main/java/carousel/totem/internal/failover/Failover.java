@@ -258,9 +258,9 @@ public final class Failover {
 
     private boolean isIsolated(NodeSet candidates) {
         // If a ring without the unresponsive members is about to be installed, let it finish. Installing that ring
-        // gives up quorum, just as withdrawing would.
+        // gives up quorum, just as withdrawing would. It cannot finish if one of its members has withdrawn.
         boolean isAboutToInstall = states.is(RingState.RECOVERY)
-                && candidates.allMatch(id -> id == context.nodeId || peers.isResponsive(id));
+                && candidates.allMatch(id -> id == context.nodeId || (peers.isResponsive(id) && !detector.hasLeft(id)));
         return !isAboutToInstall && detector.isIsolated();
     }
 

@@ -65,7 +65,15 @@ final class FailureDetector {
                         && observers.allMatch(id -> peers.note(id).isTokenOverdue())
                         && suspects.allMatch(id ->
                                 !context.members.contains(id) || peers.note(id).isFast()));
-        return mayEvict && suspects.allMatch(id -> isConfirmedSilent(id, observers)) ? suspects : new NodeSet();
+        // A non-member may belong to the ring of other candidates, which would adopt the accusation. So they must
+        // confirm
+        // its silence too.
+        NodeSet others = peers.select(candidates, id -> !suspects.contains(id));
+        return mayEvict
+                        && suspects.allMatch(
+                                id -> isConfirmedSilent(id, context.members.contains(id) ? observers : others))
+                ? suspects
+                : new NodeSet();
     }
 
     private boolean isConfirmedSilent(int suspect, NodeSet observers) {
@@ -132,7 +140,7 @@ final class FailureDetector {
      * Returns whether a peer reports a newer ring than the one this node has committed to. Such a ring cannot include
      * this node.
      */
-    private boolean hasLeft(int nodeId) {
+    boolean hasLeft(int nodeId) {
         return Long.compareUnsigned(peers.note(nodeId).ringSequence(), context.ringId.sequence()) > 0;
     }
 }
