@@ -11,6 +11,9 @@ final class SimulatedLoop implements EventLoop {
     /** When what could not run is tried again, all of it in its order, though the pause may have become longer. */
     private long heldUntilNanos;
 
+    /** Until this time, timers run but received packets stay queued. */
+    private long backlogUntilNanos;
+
     private long clockStepNanos;
     private boolean dead;
 
@@ -27,8 +30,16 @@ final class SimulatedLoop implements EventLoop {
         pausedUntilNanos = Math.max(pausedUntilNanos, nanos);
     }
 
+    void backlogUntil(long nanos) {
+        backlogUntilNanos = Math.max(backlogUntilNanos, nanos);
+    }
+
     boolean isPaused() {
         return time.nowNanos() < pausedUntilNanos;
+    }
+
+    boolean hasBacklog() {
+        return time.nowNanos() < backlogUntilNanos;
     }
 
     void stepClock(long nanos) {
@@ -43,8 +54,15 @@ final class SimulatedLoop implements EventLoop {
         time.at(nanos, new Task(task));
     }
 
-    void deliverAt(long nanos, SimulatedNode node, byte[] datagram) {
-        time.at(nanos, new Task(() -> node.arrived(datagram)));
+    /** Processes a received packet at that time, or when the backlog ends. */
+    void receiveAt(long nanos, Runnable processing) {
+        at(nanos, () -> {
+            if (hasBacklog()) {
+                receiveAt(backlogUntilNanos, processing);
+            } else {
+                processing.run();
+            }
+        });
     }
 
     @Override

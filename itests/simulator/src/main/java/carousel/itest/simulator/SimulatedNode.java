@@ -212,9 +212,14 @@ public final class SimulatedNode implements TotemListener {
         loop.pauseUntil(time.nowNanos() + millis * 1_000_000);
     }
 
-    /** Whether it is paused. */
+    /** Leaves received packets unread for that time, while timers keep running. */
+    public void backlogMillis(long millis) {
+        loop.backlogUntil(time.nowNanos() + millis * 1_000_000);
+    }
+
+    /** Returns whether the node is paused or does not read its packets. */
     public boolean isPaused() {
-        return loop.isPaused();
+        return loop.isPaused() || loop.hasBacklog();
     }
 
     /** Steps what the node's clock shows; timers go on as if nothing had happened. */
@@ -324,7 +329,7 @@ public final class SimulatedNode implements TotemListener {
     void deliverPacketAt(long nanos, int from, int link, byte[] packet) {
         NodeLinks open = links;
         if (open != null) {
-            loop.at(nanos, () -> open.transport.arrived(from, link, packet));
+            loop.receiveAt(nanos, () -> open.transport.arrived(from, link, packet));
         }
     }
 
@@ -340,7 +345,7 @@ public final class SimulatedNode implements TotemListener {
     }
 
     void deliverAt(long nanos, byte[] datagram) {
-        loop.deliverAt(nanos, this, datagram);
+        loop.receiveAt(nanos, () -> arrived(datagram));
     }
 
     void arrived(byte[] datagram) {

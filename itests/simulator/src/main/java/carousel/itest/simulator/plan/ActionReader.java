@@ -24,6 +24,7 @@ final class ActionReader {
             case "restart" -> new Action.Restart(words.nodeOr("random"));
             case "leave" -> new Action.Leave(words.nodeOr("random"));
             case "pause" -> new Action.Pause(words.nodeOr("random"), millis(words, 0));
+            case "backlog" -> new PathActions.Backlog(words.node(), millis(words, 0));
             case "clock" -> new Action.Clock(words.nodeOr("random"), millis(words, -MAX_MILLIS));
             case "send" ->
                 new Action.Send(

@@ -70,6 +70,24 @@ final class PathActions {
         }
     }
 
+    /** Makes a node leave its received packets unread for a while, although its timers run. */
+    record Backlog(int node, long millis) implements Action {
+        @Override
+        public List<Integer> nodes() {
+            return List.of(node);
+        }
+
+        @Override
+        public void apply(Simulation simulation) {
+            simulation.node(node).backlogMillis(millis);
+        }
+
+        @Override
+        public String toString() {
+            return "backlog " + ActionText.name(node) + " " + millis + " ms";
+        }
+    }
+
     /** Silently drops the packets that are longer than a limit. */
     record BlackHole(int maxBytes, int from, int to) implements Action {
         @Override

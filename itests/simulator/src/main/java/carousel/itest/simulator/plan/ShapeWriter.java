@@ -94,6 +94,7 @@ public final class ShapeWriter {
             at(to, "start all");
             from = to + (random.nextInt(3) == 0 ? 1 + random.nextInt(10_000) : 30_000 + random.nextInt(15_000));
         }
+        lines.add("set token_parking " + oneOf("yes", "yes", "mixed", "no"));
     }
 
     private void cluster(int links, Collection<Integer> daemons, long durationMillis) {
@@ -180,14 +181,15 @@ public final class ShapeWriter {
     }
 
     /**
-     * Lets a node compete for its CPU. It runs for short periods, and in between is paused.
-     * Most of these delays are short, and none reaches the token timeout.
+     * Lets a node compete for its CPU. It runs for short periods, and in between is paused or does not read its
+     * packets. Most of these delays are short, and none reaches the token timeout.
      */
     private void overload(int node, long from, long to) {
         long meanMillis = vary(tokenMillis / 8, tokenMillis / 30, tokenMillis / 3);
         for (long time = from; time < to; time += random.nextLong(MIN_RUN_MILLIS, tokenMillis / 10)) {
             long millis = Math.min(1 + (long) (random.nextExponential() * meanMillis), tokenMillis - MARGIN_MILLIS);
-            at(time, "pause " + node + " " + millis + " ms");
+            at(time, "pause " + node + " " + (random.nextBoolean() ? millis : random.nextLong(millis)) + " ms");
+            at(time, "backlog " + node + " " + millis + " ms");
             time += millis;
         }
     }
