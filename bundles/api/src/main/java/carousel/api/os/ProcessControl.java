@@ -24,7 +24,7 @@ public interface ProcessControl {
      * Enables real-time round-robin scheduling for the calling thread, and for the JVM threads that it waits for during
      * garbage collection.
      *
-     * <p>The JIT compilers and the JVM's other support threads share locks with the caller, so they get the lowest
+     * <p>The JIT compilers and the JVM's other support threads share locks with the caller, so they get a low
      * real-time priority, within a budget of CPU time. No other thread is affected, including threads that the caller
      * starts.
      *

@@ -114,8 +114,6 @@ final class LibC {
 
     static native int sched_get_priority_max(int policy);
 
-    static native int sched_get_priority_min(int policy);
-
     /** See clock_gettime(2); the array receives the seconds and the nanoseconds. */
     static native int clock_gettime(int clockId, long[] time);
 

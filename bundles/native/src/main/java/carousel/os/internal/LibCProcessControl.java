@@ -146,9 +146,8 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
     }
 
     /** Omits SCHED_RESET_ON_FORK, because compiler threads start further compiler threads, which must inherit this. */
-    private static void scheduleSupportThread(int threadId, boolean realTime) {
-        int[] priority = {realTime ? LibC.sched_get_priority_min(SCHED_RR) : 0};
-        if (LibC.sched_setscheduler(threadId, realTime ? SCHED_RR : SCHED_OTHER, priority) != 0
+    private static void scheduleSupportThread(int threadId, int priority) {
+        if (LibC.sched_setscheduler(threadId, priority > 0 ? SCHED_RR : SCHED_OTHER, new int[] {priority}) != 0
                 && Native.getLastError() != ESRCH) {
             LOGGER.warn(
                     "Cannot change the scheduling of JVM thread {}: {}",

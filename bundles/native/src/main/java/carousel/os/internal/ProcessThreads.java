@@ -19,13 +19,20 @@ import java.util.stream.Stream;
 final class ProcessThreads implements SupportThreadBudget.Threads {
     private static final String TASKS = "/proc/self/task/";
 
+    private static final String OPTIMISING_COMPILER = "C2 CompilerThre";
+
+    /** The optimising compiler can run for a whole time slice of 100 ms, so the other threads may preempt it. */
+    private static final int OPTIMISING_COMPILER_PRIORITY = 1;
+
+    private static final int SUPPORT_PRIORITY = 2;
+
     /**
      * The HotSpot threads that hold locks that the event loop needs, or that a safepoint waits for, and that run no
      * application code. Linux truncates thread names to 15 characters.
      */
     private static final Set<String> SUPPORT_THREADS = Set.of(
             "C1 CompilerThre",
-            "C2 CompilerThre",
+            OPTIMISING_COMPILER,
             "Sweeper thread",
             "Service Thread",
             "Monitor Deflati",
@@ -42,7 +49,8 @@ final class ProcessThreads implements SupportThreadBudget.Threads {
 
     /** Changes the scheduling of a thread. A thread that has exited is ignored. */
     interface Scheduler {
-        void setRealTime(int threadId, boolean realTime);
+        /** Sets a real-time priority, or normal scheduling if the priority is 0. */
+        void setPriority(int threadId, int priority);
     }
 
     private final Scheduler scheduler;
@@ -119,8 +127,10 @@ final class ProcessThreads implements SupportThreadBudget.Threads {
     @Override
     public void setRealTime(int threadId, boolean realTime) {
         // The name is checked again because Linux may have reused the id since the thread was first seen.
-        if (SUPPORT_THREADS.contains(name(threadId))) {
-            scheduler.setRealTime(threadId, realTime);
+        String name = name(threadId);
+        if (SUPPORT_THREADS.contains(name)) {
+            int priority = name.equals(OPTIMISING_COMPILER) ? OPTIMISING_COMPILER_PRIORITY : SUPPORT_PRIORITY;
+            scheduler.setPriority(threadId, realTime ? priority : 0);
         }
     }
 }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the JVM's support threads, such as the JIT compilers, at the lowest real-time priority, within a budget of CPU
+ * Runs the JVM's support threads, such as the JIT compilers, at a low real-time priority, within a budget of CPU
  * time.
  *
  * <p>The event loop shares locks with these threads, and the JVM's locks have no priority inheritance. With normal
@@ -41,7 +41,7 @@ final class SupportThreadBudget {
         /** Returns the CPU time that the whole process has used. */
         long processCpuNanos();
 
-        /** Gives a thread the lowest real-time priority, or restores normal scheduling. */
+        /** Gives a thread a low real-time priority, or restores normal scheduling. */
         void setRealTime(int threadId, boolean realTime);
     }
 

@@ -180,7 +180,7 @@ class LibCProcessControlTest {
         }
         assertEquals(
                 List.of(
-                        "priority 99 self " + ROUND_ROBIN + " vm " + ROUND_ROBIN + " compiler at 1 finalizer " + NORMAL,
+                        "priority 99 self " + ROUND_ROBIN + " vm " + ROUND_ROBIN + " compiler at 2 finalizer " + NORMAL,
                         "child " + NORMAL,
                         "closed, compiler " + NORMAL),
                 reported);

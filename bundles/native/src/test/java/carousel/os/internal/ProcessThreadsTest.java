@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 class ProcessThreadsTest {
     private static final int NO_THREAD = 1 << 23; // Linux uses ids up to 2^22.
 
-    private final ProcessThreads threads = new ProcessThreads((threadId, realTime) -> {
+    private final ProcessThreads threads = new ProcessThreads((threadId, priority) -> {
         throw new AssertionError("the scheduler must not be called");
     });
 
