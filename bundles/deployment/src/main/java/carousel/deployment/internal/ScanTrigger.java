@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
@@ -20,6 +21,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes FileInstall scan its directories when there is a reason to, so that it need not poll. The reasons are a changed
@@ -31,6 +34,8 @@ import org.osgi.service.component.annotations.Deactivate;
         service = {},
         immediate = true)
 public final class ScanTrigger implements BundleListener, FrameworkListener, ServiceListener {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+
     /** The time between scans. A file is deployed when it has not changed for this long. */
     private static final long INTERVAL_MILLIS = 500;
 
@@ -73,6 +78,9 @@ public final class ScanTrigger implements BundleListener, FrameworkListener, Ser
             context.removeFrameworkListener(this);
             context.removeServiceListener(this);
             scheduler.close();
+            if (context.getBundle(0).getState() == Bundle.ACTIVE) {
+                LOGGER.info("Hot deployment is suspended until the bundle carousel.deployment is started again.");
+            }
         }
     }
 
