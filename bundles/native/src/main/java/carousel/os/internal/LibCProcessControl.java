@@ -134,6 +134,9 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
                 new SupportThreadBudget(new ProcessThreads(LibCProcessControl::scheduleSupportThread));
         try {
             budget.start(System.nanoTime());
+            // A bundle that this one replaces stops just after this one starts, and resets the threads when it does.
+            Thread.sleep(SupportThreadBudget.POLL_MILLIS);
+            budget.start(System.nanoTime());
             while (true) {
                 Thread.sleep(SupportThreadBudget.POLL_MILLIS);
                 budget.poll(System.nanoTime());
