@@ -1,8 +1,8 @@
-// Calls of the node that serves the page.
+// Calls the HTTP API of the node that serves the page.
 
 const SILENCE_MILLIS = 4000;
 
-/** A GET, or with a body a POST. Throws the node's sentence, with its status. */
+/** Sends a GET, or a POST if there is a body. On failure, throws the node's error message and the HTTP status. */
 export async function call(path, body, signal) {
   const token = sessionStorage.getItem('token');
   const response = await fetch(`api/${path}`, {
@@ -22,7 +22,7 @@ export async function logIn(credentials) {
   sessionStorage.setItem('token', (await ask('login', credentials)).token);
 }
 
-/** Who is looking; null when a login is needed first. */
+/** Returns the current user, or null if a login is required. */
 export async function whoAmI() {
   try {
     return await ask('user', undefined, AbortSignal.timeout(SILENCE_MILLIS));
@@ -34,7 +34,7 @@ export async function whoAmI() {
   }
 }
 
-/** Hands on each view until the stream ends, is aborted, or falls silent, as when the node's machine dies. */
+/** Passes each view to receive() until the stream ends, is aborted, or times out, as when the node's host fails. */
 export async function follow(controller, receive) {
   const watch = () => setTimeout(() => controller.abort(), SILENCE_MILLIS);
   let watchdog = watch();

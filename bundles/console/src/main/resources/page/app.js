@@ -1,4 +1,4 @@
-// Keeps in touch with the node, and draws the page that the address names.
+// Maintains the connection to the node, and draws the page that the URL selects.
 import { call, follow, logIn, whoAmI } from './api.js';
 import { askForLogin, refused } from './dialogs.js';
 import { h, render } from './dom.js';
@@ -46,7 +46,7 @@ async function logOut() {
   connect();
 }
 
-/** Takes the place of the connection before. A hidden page has none: it would cost the cluster, and one of the browser's six. */
+/** Replaces the current connection. A hidden tab stays disconnected, to save load and browser connections. */
 async function connect() {
   connection?.abort();
   const own = connection = new AbortController();

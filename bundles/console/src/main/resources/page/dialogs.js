@@ -1,4 +1,4 @@
-// Questions to the user: whether to go on with an act, and who is there.
+// The dialogs that confirm an action and ask for a login.
 import { ask, call, logIn } from './api.js';
 import { h, render } from './dom.js';
 import { badge, button } from './parts.js';
@@ -28,7 +28,7 @@ function tell(content) {
   render(notice, content);
 }
 
-/** One at a time: a second question must not take the place of the one that is being read. */
+/** Runs one request at a time, so that a second dialog cannot replace the one that the user is reading. */
 async function waitFor(words, work) {
   if (isWaiting) return;
   isWaiting = true;
@@ -43,7 +43,7 @@ async function waitFor(words, work) {
   }
 }
 
-/** Says what an act will do, and asks once. Cancel has the focus, so that a second Enter does no harm. */
+/** Shows an action's impact and asks for confirmation. Cancel has the focus, so a second Enter is harmless. */
 export const propose = (kind, node, subject = '') => waitFor('Previewing the impact…', async () => {
   const act = { kind, node, subject: String(subject) };
   const forecast = await ask('forecast', act);

@@ -1,8 +1,8 @@
-// Describes elements, and makes the document follow. Strings become text and nothing else.
+// Describes elements and updates the document to match. Strings are always inserted as text, never as HTML.
 
 const SVG = new Set(['svg', 'g', 'circle', 'path', 'text']);
 
-/** An element: h('p.muted', {title: '…'}, children). Attributes and children that are false or null are left out. */
+/** Describes an element: h('p.muted', {title: '…'}, children). False or null attributes and children are omitted. */
 export function h(selector, attributes = {}, ...children) {
   const [tag, ...classes] = selector.split('.');
   return { tag, attributes: classes.length ? { class: classes.join(' '), ...attributes } : attributes, children };
@@ -10,7 +10,7 @@ export function h(selector, attributes = {}, ...children) {
 
 const isThere = value => value !== false && value !== null && value !== undefined;
 
-/** Changes only what differs, so that focus, selection and scrolling outlive each update. */
+/** Changes only what differs, so that each update preserves the focus, selection and scroll position. */
 export function render(parent, ...children) {
   const wanted = children.flat(Infinity).filter(isThere);
   wanted.forEach((child, index) => {

@@ -1,4 +1,4 @@
-// The first page: ring, quorum, nodes and traffic; and the verdict above every page.
+// The overview page (ring, quorum, nodes and traffic), and the status banner above every page.
 import { propose } from './dialogs.js';
 import { h } from './dom.js';
 import { badge, button, card, choice, count, muted, table } from './parts.js';
@@ -8,7 +8,7 @@ import { linksOf, mayAct, nameOf } from './state.js';
 const LEVELS = { off: 'normal', on: 'debug', trace: 'trace' };
 const MAX_PIPS = 40;
 
-/** Tone, headline and the rest. */
+/** Returns the status banner's severity, headline and details. */
 export function verdict(view) {
   const members = view.nodes.filter(node => node.member).map(node => node.id);
   const missing = view.nodes.filter(node => !node.member && !isQuarantined(view, node)).map(node => node.name);

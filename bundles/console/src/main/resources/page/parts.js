@@ -1,10 +1,10 @@
-// What all pages are made of.
+// The components that all pages share.
 import { h } from './dom.js';
 
 const SIGNS = { good: '✓', warn: '!', bad: '✕', idle: '–' };
 const NUMBER = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
 
-/** A state is told by a sign and words; its colour only repeats that. */
+/** Returns the symbol of a state. A symbol and text convey each state, so that colour is never the only cue. */
 export const sign = tone => h(`span.sign.${tone}`, { 'aria-hidden': true }, SIGNS[tone]);
 export const badge = (tone, words) => h('span.badge', {}, sign(tone), h('span', {}, words));
 export const muted = words => h('span.muted', {}, words);
@@ -20,7 +20,7 @@ export const table = (heads, rows) => h('table', {},
     h('th', { scope: 'row' }, first),
     cells.map((cell, index) => heads[index + 1] && h('td', { 'data-label': heads[index + 1] }, cell))))));
 
-/** One of several [value, words]. */
+/** Returns a group of buttons that selects one option. Each option is a pair [value, label]. */
 export const choice = (label, options, chosen, choose) => h('div.choice', { role: 'group', 'aria-label': label },
   options.map(([value, words]) => button(words, () => choose(value), { 'aria-pressed': String(value === chosen) })));
 

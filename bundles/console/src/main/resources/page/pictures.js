@@ -1,11 +1,11 @@
-// The ring and the curves.
+// Draws the ring diagram and the traffic charts.
 import { h } from './dom.js';
 import { amount } from './parts.js';
 import { CURVE_SECONDS, linksOf, state } from './state.js';
 
 const RADIUS = 104;
 const LINK_GAP = 7;
-/** With more nodes, only links that are down are drawn, and no names. */
+/** In a larger cluster, the diagram omits the names and draws only links that are down. */
 const FEW_NODES = 8;
 const MAX_NAME_CHARACTERS = 14;
 const PENS = 6;
@@ -46,7 +46,7 @@ function disc(node, { x, y }, few) {
 export const stroke = (classes, ...words) =>
   h('li', {}, h('svg', { viewBox: '0 0 26 8', 'aria-hidden': true }, h(`path.${classes}`, { d: 'M0 4H26' })), words);
 
-/** One field of each node's traffic. Lines differ in their dashes as well as in colour. */
+/** Charts one field of each node's traffic. Lines differ in dash pattern as well as in colour. */
 export function curves(view, field, unit) {
   const lines = view.nodes.map(node => ({ node, points: points(view, state.details.get(node.id), field) })).filter(line => line.points.length);
   const all = lines.flatMap(line => line.points);

@@ -1,10 +1,10 @@
-// All that the page knows. Nothing in it grows with time.
+// The page's state. Its size does not grow over time.
 import { ask } from './api.js';
 
 export const CURVE_SECONDS = 300;
 
 export const state = {
-  /** Undefined until the node has told, null when a login is needed. */
+  /** Undefined until the node has responded, and null if a login is required. */
   user: undefined,
   view: null,
   /** Why the view is out of date. */
@@ -30,7 +30,7 @@ export function receive(view) {
   change({ view, offline: null });
 }
 
-/** What fails is tried again with the next view. */
+/** Fetches a node's details. A failed request is retried when the next view arrives. */
 async function fetchDetails(id, details, revision) {
   details.isComing = true;
   const fetched = await ask('details', id).catch(() => null);
@@ -38,7 +38,7 @@ async function fetchDetails(id, details, revision) {
   change();
 }
 
-/** After a pause, for the curves of the time between. */
+/** Marks all details as outdated, so that the charts fetch the data that they missed while disconnected. */
 export function outdateDetails() {
   state.details.forEach(details => delete details.revision);
 }
@@ -46,7 +46,7 @@ export function outdateDetails() {
 export const nameOf = id => state.view.nodes.find(node => node.id === id)?.name ?? `node ${id >>> 0}`;
 export const mayAct = () => Boolean(state.user?.operator) && !state.offline;
 
-/** Each link once, by the worse of what its two ends say. */
+/** Returns each link once, with the worse of the states that its two ends report. */
 export function linksOf(view) {
   const links = new Map();
   for (const node of view.nodes) {
