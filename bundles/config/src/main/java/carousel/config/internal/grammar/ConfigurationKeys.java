@@ -128,10 +128,7 @@ public final class ConfigurationKeys {
     /** Returns all keys except the secret {@link #PRIVATE_KEY}, with typed values. */
     public NavigableMap<String, CmapValue> typed() {
         NavigableMap<String, CmapValue> typed = new TreeMap<>();
-        texts.forEach((key, text) -> {
-            CmapValue.IntegerValue number = numbers.get(key);
-            typed.put(key, number == null ? CmapValue.of(text) : number);
-        });
+        texts.forEach((key, text) -> typed.put(key, numbers.containsKey(key) ? numbers.get(key) : CmapValue.of(text)));
         typed.remove(PRIVATE_KEY);
         return typed;
     }

@@ -21,13 +21,16 @@ public final class GrammarParser {
 
     private final String file;
     private final Problems problems;
-    private final Deque<Section> open = new ArrayDeque<>();
+    private final Deque<OpenSection> open = new ArrayDeque<>();
     private int lineNumber;
     private boolean structureIntact = true;
     private boolean lineHasError;
 
     /** The unusual characters that have been reported. Each is reported once, as it may occur in every line. */
     private final Set<String> reportedCharacters = new HashSet<>();
+
+    /** A section that has not been closed yet. Its dotted path is empty for the top level of the file. */
+    private record OpenSection(String path, Section handler) {}
 
     public GrammarParser(String file, Problems problems) {
         this.file = file;
@@ -40,7 +43,7 @@ public final class GrammarParser {
      * @return true if the syntax is valid; values may still be invalid
      */
     public boolean parse(byte[] content, Section top) {
-        open.push(top);
+        open.push(new OpenSection("", top));
         int start = 0;
         while (start < content.length) {
             int end = start;
@@ -108,11 +111,12 @@ public final class GrammarParser {
     }
 
     private void openSection(String before, String after) {
-        Section parent = open.element();
+        OpenSection parent = open.element();
+        OpenSection ignored = new OpenSection(parent.path(), new IgnoredSection());
         String name = trimName(before);
         if (name.isEmpty()) {
             reportStructureError("Missing section name before opening bracket '{'");
-            open.push(new IgnoredSection(parent.path()));
+            open.push(ignored);
             return;
         }
         if (!after.isEmpty()) {
@@ -120,32 +124,32 @@ public final class GrammarParser {
             // For "name { text", skip the section's content up to its closing brace. No section is opened if the brace
             // is part of a value ("key: a{b") or is closed on the same line.
             if (name.indexOf(':') < 0 && after.indexOf('}') < 0) {
-                open.push(new IgnoredSection(parent.path()));
+                open.push(ignored);
             }
             return;
         }
         String path = join(parent.path(), name);
         if (isTooLong(path)) {
             reportStructureError("Start of section makes total cmap path too long");
-            open.push(new IgnoredSection(parent.path()));
+            open.push(ignored);
             return;
         }
         try {
-            open.push(parent.child(path));
+            open.push(new OpenSection(path, parent.handler().child(path)));
             ReleaseRule rule = ReleaseRule.ofSection(parent.path());
             problems.deferAtLine(file, lineNumber, rule);
             String warning = rule == null ? SpellingCheck.ofSection(parent.path(), path) : null;
-            if (warning != null && !(open.element() instanceof IgnoredSection)) {
+            if (warning != null && !(open.element().handler() instanceof IgnoredSection)) {
                 problems.noteSection(path, file, lineNumber, warning);
             }
         } catch (InvalidLineException e) {
             reportError(e.text());
-            open.push(new IgnoredSection(parent.path()));
+            open.push(ignored);
         }
     }
 
     private void item(String key, String value, boolean checksSpelling) {
-        Section section = open.element();
+        OpenSection section = open.element();
         // Skip the spelling check for the secret cluster key, because the warning would quote it.
         if (!join(section.path(), key).equals(ConfigurationKeys.PRIVATE_KEY)) {
             note(SpellingCheck.ofValue(section.path(), value));
@@ -155,7 +159,7 @@ public final class GrammarParser {
             return;
         }
         try {
-            section.item(key, value);
+            section.handler().item(key, value);
             note(checksSpelling ? SpellingCheck.ofKey(section.path(), key) : null);
         } catch (InvalidLineException e) {
             reportError(e.text());
@@ -172,7 +176,7 @@ public final class GrammarParser {
             reportStructureError("Unexpected closing brace");
         } else {
             try {
-                open.pop().end();
+                open.pop().handler().end();
             } catch (InvalidLineException e) {
                 reportError(e.text());
             }
@@ -180,7 +184,7 @@ public final class GrammarParser {
     }
 
     private void note(@Nullable String warning) {
-        if (warning != null && !(open.element() instanceof IgnoredSection)) {
+        if (warning != null && !(open.element().handler() instanceof IgnoredSection)) {
             problems.noteAtLine(file, lineNumber, warning);
         }
     }

@@ -1,12 +1,12 @@
 package carousel.config.internal.grammar;
 
 /** Skips a section whose opening line was invalid, so that its closing brace does not close another section. */
-record IgnoredSection(String path) implements Section {
+final class IgnoredSection implements Section {
     @Override
     public void item(String key, String value) {}
 
     @Override
     public Section child(String path) {
-        return new IgnoredSection(path);
+        return this;
     }
 }

@@ -27,11 +27,6 @@ final class InterfaceSection implements Section {
     }
 
     @Override
-    public String path() {
-        return PATH;
-    }
-
-    @Override
     public void item(String key, String value) throws InvalidLineException {
         NumberType type = KeyRules.numberType(PATH, key);
         if (type != null) {
@@ -51,7 +46,7 @@ final class InterfaceSection implements Section {
     @Override
     public Section child(String childPath) {
         return childPath.equals(PATH + ".member")
-                ? new MemberSection(childPath)
+                ? new MemberSection()
                 : new PrefixedSection(keys, childPath, childPath);
     }
 
@@ -71,17 +66,6 @@ final class InterfaceSection implements Section {
 
     /** Parses the legacy member list of udpu, which predates the nodelist. */
     private final class MemberSection implements Section {
-        private final String path;
-
-        MemberSection(String path) {
-            this.path = path;
-        }
-
-        @Override
-        public String path() {
-            return path;
-        }
-
         @Override
         public void item(String key, String value) throws InvalidLineException {
             if (!key.equals("memberaddr")) {
@@ -92,7 +76,7 @@ final class InterfaceSection implements Section {
 
         @Override
         public Section child(String childPath) {
-            return new MemberSection(childPath);
+            return this;
         }
     }
 }

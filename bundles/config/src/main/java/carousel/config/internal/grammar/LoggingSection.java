@@ -2,7 +2,6 @@ package carousel.config.internal.grammar;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Parses {@code logging.logger_subsys} and {@code logging.logging_daemon}. Their keys are stored under the subsystem or
@@ -11,27 +10,11 @@ import org.jspecify.annotations.Nullable;
 final class LoggingSection implements Section {
     private final ConfigurationKeys keys;
     private final String path;
-    private final @Nullable String daemonKey;
     private final Map<String, String> items = new LinkedHashMap<>();
 
-    private LoggingSection(ConfigurationKeys keys, String path, @Nullable String daemonKey) {
+    LoggingSection(ConfigurationKeys keys, String path) {
         this.keys = keys;
         this.path = path;
-        this.daemonKey = daemonKey;
-    }
-
-    static LoggingSection ofSubsystem(ConfigurationKeys keys) {
-        return new LoggingSection(keys, "logging.logger_subsys", null);
-    }
-
-    /** Creates the section for one daemon, or for one subsystem of a daemon. */
-    static LoggingSection ofDaemon(ConfigurationKeys keys) {
-        return new LoggingSection(keys, "logging.logging_daemon", "name");
-    }
-
-    @Override
-    public String path() {
-        return path;
     }
 
     @Override
@@ -46,33 +29,29 @@ final class LoggingSection implements Section {
 
     @Override
     public void end() throws InvalidLineException {
-        String subsystem = items.get("subsys");
-        String stored;
-        if (daemonKey == null) {
-            if (subsystem == null) {
-                throw new InvalidLineException("No subsys key in logger_subsys directive");
-            }
-            stored = path + "." + subsystem;
-        } else {
-            String daemon = items.get(daemonKey);
-            if (daemon == null) {
-                throw new InvalidLineException("No name key in logging_daemon directive");
-            }
-            // The name "corosync" means the cluster engine itself. Its settings are stored directly under "logging",
-            // without the name key.
-            if (daemon.equals("corosync")) {
-                items.remove(daemonKey);
-            }
-            String owner = daemon.equals("corosync") ? "logging" : path + "." + daemon;
-            if (subsystem == null) {
-                stored = owner;
-            } else {
-                stored = daemon.equals("corosync") ? "logging.logger_subsys." + subsystem : owner + "." + subsystem;
-            }
-        }
+        String stored = storedPath();
         for (Map.Entry<String, String> item : items.entrySet()) {
             keys.putText(stored + "." + item.getKey(), item.getValue());
         }
+    }
+
+    private String storedPath() throws InvalidLineException {
+        String subsystem = items.get("subsys");
+        if (path.equals("logging.logging_daemon")) {
+            String daemon = items.get("name");
+            if (daemon == null) {
+                throw new InvalidLineException("No name key in logging_daemon directive");
+            }
+            if (!daemon.equals("corosync")) {
+                return path + "." + daemon + (subsystem == null ? "" : "." + subsystem);
+            }
+            // The name "corosync" means the cluster engine itself. Its settings are stored directly under "logging",
+            // without the name key.
+            items.remove("name");
+        } else if (subsystem == null) {
+            throw new InvalidLineException("No subsys key in logger_subsys directive");
+        }
+        return subsystem == null ? "logging" : "logging.logger_subsys." + subsystem;
     }
 
     /** An unknown subsection. Its keys are prefixed with its name. */
@@ -81,11 +60,6 @@ final class LoggingSection implements Section {
 
         InnerSection(String innerPath) {
             this.innerPath = innerPath;
-        }
-
-        @Override
-        public String path() {
-            return innerPath;
         }
 
         @Override

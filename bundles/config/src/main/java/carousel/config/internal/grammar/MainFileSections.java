@@ -31,9 +31,8 @@ public final class MainFileSections {
             }
             case "nodelist.node" -> new NumberedSection(keys, path, nodeCount++);
             case "sam.application" -> new NumberedSection(keys, path, applicationCount++);
-            case "uidgid" -> new UidGidSection(keys, host);
-            case "logging.logger_subsys" -> LoggingSection.ofSubsystem(keys);
-            case "logging.logging_daemon" -> LoggingSection.ofDaemon(keys);
+            case "uidgid" -> new UidGidSection(keys, host, true);
+            case "logging.logger_subsys", "logging.logging_daemon" -> new LoggingSection(keys, path);
             default -> new KeySection(path);
         };
     }
@@ -44,11 +43,6 @@ public final class MainFileSections {
 
         KeySection(String path) {
             this.path = path;
-        }
-
-        @Override
-        public String path() {
-            return path;
         }
 
         @Override

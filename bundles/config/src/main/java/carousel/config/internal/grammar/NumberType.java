@@ -5,17 +5,12 @@ import carousel.api.cmap.CmapValue;
 import java.math.BigInteger;
 import java.util.regex.Pattern;
 
-/** The integer types of the configuration map, with their ranges. */
+/** The unsigned (U) and signed (I) integer types of the configuration map, with their ranges. */
 public enum NumberType {
-    /** An unsigned 8-bit integer. */
     U8(CmapType.UINT8, "0", "255"),
-    /** An unsigned 16-bit integer. */
     U16(CmapType.UINT16, "0", "65535"),
-    /** An unsigned 32-bit integer. */
     U32(CmapType.UINT32, "0", "4294967295"),
-    /** A signed 32-bit integer. */
     I32(CmapType.INT32, "-2147483648", "2147483647"),
-    /** An unsigned 64-bit integer. */
     U64(CmapType.UINT64, "0", "18446744073709551615");
 
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");

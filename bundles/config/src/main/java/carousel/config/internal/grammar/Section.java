@@ -2,8 +2,6 @@ package carousel.config.internal.grammar;
 
 /** Handles the lines of one open section. */
 public interface Section {
-    /** Returns the dotted path, which is empty for the top level of the file. */
-    String path();
 
     /** Handles a {@code key: value} line. */
     void item(String key, String value) throws InvalidLineException;

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,13 +98,10 @@ final class SpellingCheck {
     }
 
     private static String parents(List<String> paths) {
-        return String.join(
-                " or ",
-                paths.stream()
-                        .map(path -> path.indexOf('.') < 0
-                                ? "the top level of the file"
-                                : path.substring(0, path.lastIndexOf('.')))
-                        .toList());
+        return paths.stream()
+                .map(path ->
+                        path.contains(".") ? path.substring(0, path.lastIndexOf('.')) : "the top level of the file")
+                .collect(Collectors.joining(" or "));
     }
 
     private static String lastName(String path) {

@@ -4,12 +4,7 @@ import carousel.config.internal.host.HostSystem;
 
 /** The top level of a file in {@code uidgid.d}, which may contain only {@code uidgid} sections. */
 public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements Section {
-    private static final String SUBSECTION_ERROR = "uidgid: Can't add subsection different than uidgid";
-
-    @Override
-    public String path() {
-        return "";
-    }
+    static final String SUBSECTION_ERROR = "uidgid: Can't add subsection different than uidgid";
 
     @Override
     public void item(String key, String value) throws InvalidLineException {
@@ -21,23 +16,6 @@ public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements 
         if (!path.equals("uidgid")) {
             throw new InvalidLineException(SUBSECTION_ERROR);
         }
-        return new FlatSection(new UidGidSection(keys, host));
-    }
-
-    private record FlatSection(Section section) implements Section {
-        @Override
-        public String path() {
-            return section.path();
-        }
-
-        @Override
-        public void item(String key, String value) throws InvalidLineException {
-            section.item(key, value);
-        }
-
-        @Override
-        public Section child(String path) throws InvalidLineException {
-            throw new InvalidLineException(SUBSECTION_ERROR);
-        }
+        return new UidGidSection(keys, host, false);
     }
 }

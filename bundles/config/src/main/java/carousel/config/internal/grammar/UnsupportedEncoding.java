@@ -30,25 +30,18 @@ public enum UnsupportedEncoding {
 
     /** Detects an unsupported encoding or line ending. Returns null if Corosync can read the file as it is. */
     public static @Nullable UnsupportedEncoding of(byte[] content) {
-        if (startsWith(content, 0xef, 0xbb, 0xbf)) {
+        String bytes = new String(content, StandardCharsets.ISO_8859_1);
+        if (bytes.startsWith("\u00ef\u00bb\u00bf")) {
             return UTF_8_WITH_MARK;
         }
-        if (startsWith(content, 0xff, 0xfe) || isZeroAtEvery(content, 1)) {
+        if (bytes.startsWith("\u00ff\u00fe") || isZeroAtEvery(content, 1)) {
             return UTF_16_LITTLE;
         }
-        if (startsWith(content, 0xfe, 0xff) || isZeroAtEvery(content, 0)) {
+        if (bytes.startsWith("\u00fe\u00ff") || isZeroAtEvery(content, 0)) {
             return UTF_16_BIG;
         }
-        return hasReturnsOnly(content) ? OLD_MAC : null;
-    }
-
-    private static boolean startsWith(byte[] content, int... mark) {
-        for (int i = 0; i < mark.length; i++) {
-            if (i == content.length || (content[i] & 0xff) != mark[i]) {
-                return false;
-            }
-        }
-        return true;
+        boolean hasReturnBeforeEnd = bytes.lastIndexOf('\r', bytes.length() - 2) >= 0;
+        return hasReturnBeforeEnd && !bytes.contains("\n") ? OLD_MAC : null;
     }
 
     /** Returns whether every second byte is zero, as it is for ASCII characters in UTF-16. */
@@ -62,17 +55,6 @@ public enum UnsupportedEncoding {
         return end > 1;
     }
 
-    private static boolean hasReturnsOnly(byte[] content) {
-        boolean hasReturn = false;
-        for (int i = 0; i < content.length; i++) {
-            if (content[i] == '\n') {
-                return false;
-            }
-            hasReturn |= content[i] == '\r' && i + 1 < content.length;
-        }
-        return hasReturn;
-    }
-
     /** Returns the problem and its fix, as a phrase to append to the file name. */
     public String problem() {
         return problem;
@@ -80,14 +62,10 @@ public enum UnsupportedEncoding {
 
     /** Converts the content to UTF-8 without a byte-order mark, or its carriage returns to line feeds. */
     public byte[] normalise(byte[] content) {
-        if (this == OLD_MAC) {
-            byte[] plain = content.clone();
-            for (int i = 0; i < plain.length; i++) {
-                plain[i] = plain[i] == '\r' ? (byte) '\n' : plain[i];
-            }
-            return plain;
-        }
         String text = new String(content, charset);
+        if (this == OLD_MAC) {
+            return text.replace('\r', '\n').getBytes(charset);
+        }
         boolean isMarked = !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK;
         return text.substring(isMarked ? 1 : 0).getBytes(StandardCharsets.UTF_8);
     }
