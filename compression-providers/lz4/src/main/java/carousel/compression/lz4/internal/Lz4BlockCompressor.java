@@ -56,7 +56,11 @@ final class Lz4BlockCompressor implements Compressor {
     @Override
     public void close() {
         if (encoder instanceof AutoCloseable state) {
-            closeState(state);
+            try {
+                state.close();
+            } catch (Exception e) {
+                throw new IllegalStateException("The working memory of lz4 could not be freed.", e);
+            }
         }
         sourceCopy.free();
         result.free();
@@ -64,13 +68,5 @@ final class Lz4BlockCompressor implements Compressor {
 
     private int compress(ByteBuffer in, ByteBuffer out, int outPosition, int outBytes) {
         return encoder.compress(in, in.position(), in.remaining(), out, outPosition, outBytes);
-    }
-
-    private static void closeState(AutoCloseable state) {
-        try {
-            state.close();
-        } catch (Exception e) {
-            throw new IllegalStateException("The working memory of lz4 could not be freed.", e);
-        }
     }
 }

@@ -5,16 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Selects the implementation of lz4-java: native code if it is available for this platform, otherwise Java. */
-final class Lz4Library {
+record Lz4Library(LZ4Factory factory, boolean isNative) {
     private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
-
-    private final LZ4Factory factory;
-    private final boolean isNative;
-
-    private Lz4Library(LZ4Factory factory, boolean isNative) {
-        this.factory = factory;
-        this.isNative = isNative;
-    }
 
     /**
      * Returns the fastest implementation. {@code LZ4Factory.fastestInstance()} is not used, because it never selects
@@ -33,13 +25,5 @@ final class Lz4Library {
     /** Returns the Java implementation, for platforms without the native library. */
     static Lz4Library inJava() {
         return new Lz4Library(LZ4Factory.fastestJavaInstance(), false);
-    }
-
-    boolean isNative() {
-        return isNative;
-    }
-
-    LZ4Factory factory() {
-        return factory;
     }
 }

@@ -1,5 +1,7 @@
 package carousel.compression.lzma.internal;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.zip.CRC32;
 
 /**
@@ -27,17 +29,15 @@ final class DeclaredDictionary {
         int headerBytes = ((stream[STREAM_HEADER_BYTES] & 0xff) + 1) * 4;
         header = stream;
         end = STREAM_HEADER_BYTES + headerBytes - CRC_BYTES;
-        if (streamBytes < end + CRC_BYTES || crc() != storedCrc()) {
+        ByteBuffer numbers = ByteBuffer.wrap(stream).order(ByteOrder.LITTLE_ENDIAN);
+        if (streamBytes < end + CRC_BYTES || crc() != numbers.getInt(end)) {
             return;
         }
         int dictionary = findSizeCode();
         int needed = sizeCode(resultBytes);
         if (dictionary >= 0 && (header[dictionary] & 0xff) > needed && (header[dictionary] & 0xff) <= MAX_SIZE_CODE) {
             header[dictionary] = (byte) needed;
-            int changed = crc();
-            for (int i = 0; i < CRC_BYTES; i++) {
-                header[end + i] = (byte) (changed >> (8 * i));
-            }
+            numbers.putInt(end, crc());
         }
     }
 
@@ -91,13 +91,5 @@ final class DeclaredDictionary {
         crc.reset();
         crc.update(header, STREAM_HEADER_BYTES, end - STREAM_HEADER_BYTES);
         return (int) crc.getValue();
-    }
-
-    private int storedCrc() {
-        int value = 0;
-        for (int i = 0; i < CRC_BYTES; i++) {
-            value |= (header[end + i] & 0xff) << (8 * i);
-        }
-        return value;
     }
 }
