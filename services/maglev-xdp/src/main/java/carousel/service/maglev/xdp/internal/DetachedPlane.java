@@ -61,10 +61,9 @@ public final class DetachedPlane implements DataPlane, AutoCloseable {
 
     @Override
     public void close() {
-        KernelState running = kernel;
-        kernel = null;
-        if (running != null) {
-            running.close();
+        if (kernel != null) {
+            kernel.close();
         }
+        kernel = null;
     }
 }

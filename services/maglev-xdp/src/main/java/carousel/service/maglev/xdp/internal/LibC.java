@@ -5,7 +5,7 @@ import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
 
-/** The C library calls used with libbpf's descriptors, and the errno values. */
+/** The C library calls used with libbpf's descriptors, named as in their man pages, and the errno values. */
 final class LibC {
     static final int EPERM = 1;
     static final int ENOENT = 2;
@@ -36,16 +36,13 @@ final class LibC {
         }
     }
 
-    /** See close(2). */
     static native int close(int descriptor);
 
     /** See mmap(2). Returns the address, or -1. */
     static native long mmap(long address, long length, int protection, int flags, int descriptor, long offset);
 
-    /** See munmap(2). */
     static native int munmap(long address, long length);
 
-    /** See socket(2). */
     static native int socket(int domain, int type, int protocol);
 
     /** See ioctl(2). The argument is the address of a structure for every request. */
@@ -54,7 +51,6 @@ final class LibC {
     /** See if_nametoindex(3). Returns 0 for an unknown name. */
     static native int if_nametoindex(String name);
 
-    /** See strerror(3). */
     static native String strerror(int errno);
 
     /** Creates the exception for an errno. */

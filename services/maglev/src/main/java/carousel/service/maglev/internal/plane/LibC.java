@@ -3,7 +3,10 @@ package carousel.service.maglev.internal.plane;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 
-/** The Linux calls for a TUN device. Addresses are plain {@code long} values, so packets cause no allocation. */
+/**
+ * The Linux calls for a TUN device, named as in their man pages. Addresses are plain {@code long} values, so packets
+ * cause no allocation.
+ */
 final class LibC {
     static final int EPERM = 1;
     static final int EINTR = 4;
@@ -22,27 +25,19 @@ final class LibC {
         }
     }
 
-    /** See open(2). */
     static native int open(String path, int flags);
 
-    /** See close(2). */
     static native int close(int fileDescriptor);
 
-    /** See ioctl(2). */
     static native int ioctl(int fileDescriptor, long request, long argument);
 
-    /** See read(2). */
     static native long read(int fileDescriptor, long address, long length);
 
-    /** See write(2). */
     static native long write(int fileDescriptor, long address, long length);
 
-    /** See poll(2). */
     static native int poll(long descriptors, long count, int timeoutMillis);
 
-    /** See eventfd(2). */
     static native int eventfd(int value, int flags);
 
-    /** See strerror(3). */
     static native String strerror(int errno);
 }

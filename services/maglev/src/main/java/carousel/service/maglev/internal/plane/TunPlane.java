@@ -82,13 +82,12 @@ public final class TunPlane implements DataPlane, AutoCloseable {
     /** Stops the thread and closes the device. A persistent device remains, with its routes. */
     @Override
     public synchronized void close() {
-        TunLoop running = loop;
+        if (loop != null) {
+            loop.stop();
+        }
         loop = null;
         routes = null;
         device = "";
-        if (running != null) {
-            running.stop();
-        }
     }
 
     @Override

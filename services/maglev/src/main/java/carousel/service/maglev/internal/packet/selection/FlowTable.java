@@ -85,8 +85,7 @@ public final class FlowTable {
     }
 
     boolean isExpired(int entry, int nowSeconds) {
-        long value = entries[entry + 1];
-        return isExpired(value, nowSeconds);
+        return isExpired(entries[entry + 1], nowSeconds);
     }
 
     private static boolean isExpired(long value, int nowSeconds) {
