@@ -58,10 +58,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     private final NameLookup lookup = new NameLookup(this::hostNames, NameLookup.TIMEOUT_MILLIS);
 
     /** The C library's host name resolver. While this is null, the JVM's resolver is used. */
-    @Reference(
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY)
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable HostNames systemNames;
 
     /** The transports that bundles offer. A name occurs once for each provider. */

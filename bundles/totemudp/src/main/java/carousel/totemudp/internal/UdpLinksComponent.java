@@ -18,7 +18,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Opens the {@code udp} or {@code udpu} link that {@code corosync.conf} describes. */
@@ -28,10 +27,7 @@ public final class UdpLinksComponent implements DirectLinksFactory {
     private static final int DSCP_SHIFT = 2;
 
     /** Sets the priority of sockets. Null if the C library cannot be called. */
-    @Reference(
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY)
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable SocketMarks marks;
 
     @Override

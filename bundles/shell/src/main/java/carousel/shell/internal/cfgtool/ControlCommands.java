@@ -15,7 +15,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** The shell commands {@code carousel:reload}, {@code carousel:kill} and {@code carousel:shutdown}. */
@@ -32,10 +31,7 @@ public final class ControlCommands {
     private static final String TIMEOUT_MESSAGE =
             "No response within " + Responses.TIMEOUT_SECONDS + " seconds. The ring may be re-forming or congested.";
 
-    @Reference(
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY)
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Cfg cfg;
 
     private Cfg cfg() throws CommandFailure {

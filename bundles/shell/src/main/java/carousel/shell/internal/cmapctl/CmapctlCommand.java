@@ -17,7 +17,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** The shell command {@code carousel:cmapctl}. */
@@ -26,10 +25,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         service = {CmapctlCommand.class, KeyNames.class},
         property = {"osgi.command.scope=carousel", "osgi.command.function=cmapctl"})
 public final class CmapctlCommand implements KeyNames {
-    @Reference(
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY)
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Cmap cmap;
 
     @Descriptor(Usage.CMAPCTL)

@@ -18,7 +18,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** The shell commands {@code carousel:providers} and {@code carousel:services}. */
@@ -27,10 +26,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         service = ProvidersCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=providers", "osgi.command.function=services"})
 public final class ProvidersCommand {
-    @Reference(
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY)
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
 
     private final Framework framework;

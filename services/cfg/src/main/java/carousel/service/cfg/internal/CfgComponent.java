@@ -59,19 +59,13 @@ public final class CfgComponent implements Cfg {
     }
 
     /** The service that reopens log files, or null if none is running. */
-    @Reference(
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY,
-            cardinality = ReferenceCardinality.OPTIONAL)
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable LogTargets logTargets;
 
     /**
      * Provides the addresses of satellites, the nodes that attach through a ring member instead of joining the ring.
      */
-    @Reference(
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY,
-            cardinality = ReferenceCardinality.OPTIONAL)
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable AddressSource otherAddresses;
 
     private volatile @Nullable Icmap icmap;
