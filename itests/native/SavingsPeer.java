@@ -190,7 +190,7 @@ public final class SavingsPeer {
         try {
             new SavingsPeer(1000L * number + sam.instance()).work(sam);
         } catch (InterruptedException e) {
-            throw new AssertionError("nobody interrupts it", e);
+            throw new AssertionError("unexpected interrupt", e);
         }
     }
 

@@ -41,10 +41,10 @@ class SignedDeploymentIT {
                 "0.9.0",
                 directory.resolve("nowhere").resolve("told"));
         unsecured.await(
-                "the failure is told",
+                "the failure is reported",
                 () -> unsecured.console().contains("NoSuchFileException")
                         || unsecured.console().contains("nowhere/told"));
-        assertTrue(unsecured.shell("carousel:ring").contains("Members"), "the node goes on");
+        assertTrue(unsecured.shell("carousel:ring").contains("Members"), "the node still runs");
         Files.delete(home.resolve("deploy/probe.jar"));
         unsecured.await("it is removed", () -> unsecured.console().contains("0.9.0 was removed"));
         ProbeBundle.drop(home.resolve("deploy/probe.jar"), ProbeBundle.HANGING, directory.resolve("told"));

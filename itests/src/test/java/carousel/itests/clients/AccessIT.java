@@ -98,7 +98,7 @@ class AccessIT {
     void deniesAndLogsUnlistedUsers() throws Exception {
         assertRefused("without any rule");
         for (int node : new int[] {DAEMON, NODE}) {
-            Await.until("node " + node + " tells it", NamespaceRing.TIMEOUT, () -> denials(node) > 0);
+            Await.until("node " + node + " logs it", NamespaceRing.TIMEOUT, () -> denials(node) > 0);
         }
     }
 

@@ -155,7 +155,7 @@ class TrackingClientsIT {
         assertEquals(0, killed.status(), killed::toString);
         ring.awaitRing(DAEMON, NODE);
         Await.until(
-                "the daemon says who killed it",
+                "the daemon logs which node killed it",
                 NamespaceRing.TIMEOUT,
                 () -> ring.log(OTHER).contains("Killed by node " + NODE));
         awaitNotices("has lost quorum", 2);
@@ -192,7 +192,7 @@ class TrackingClientsIT {
     private static void awaitNotices(String reported, long times) throws InterruptedException {
         for (int node : new int[] {DAEMON, NODE}) {
             Await.until(
-                    "notifyd at " + node + " tells " + times + " times or more " + reported,
+                    "notifyd at " + node + " reports " + times + " times or more " + reported,
                     NamespaceRing.TIMEOUT,
                     () -> {
                         List<String> notices = allNotices(node);
@@ -273,7 +273,7 @@ class TrackingClientsIT {
     private static void assertSame(NoticeSource reported) throws Exception {
         try {
             Await.until(
-                    "both tell the same",
+                    "both report the same events",
                     NamespaceRing.TIMEOUT,
                     () -> reported.at(DAEMON).equals(reported.at(NODE)));
         } catch (AssertionError e) {

@@ -51,7 +51,7 @@ class ReloadIT {
     /** Waits until these Carousel nodes have turned encryption on or off. */
     private void awaitEncryption(boolean sealed, Integer... ids) throws InterruptedException {
         for (int id : ids) {
-            Await.until("node " + id + (sealed ? " seals" : " sends in clear"), NamespaceRing.TIMEOUT, () -> {
+            Await.until("node " + id + (sealed ? " encrypts" : " sends plaintext"), NamespaceRing.TIMEOUT, () -> {
                 String text = ring.node(id).shell("carousel:providers");
                 boolean inUse = text.lines().anyMatch(line -> line.startsWith("crypto") && line.endsWith("in use"));
                 if (inUse != sealed) {

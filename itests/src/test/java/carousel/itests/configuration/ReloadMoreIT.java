@@ -183,7 +183,7 @@ class ReloadMoreIT {
                 () -> System.nanoTime() - held > Duration.ofSeconds(4).toNanos());
         ring.cluster().run("resume", "1");
         reload.underLoad(2, 3, () -> {});
-        assertEquals(longTimeout, reload.ringId(3), "nobody is missed within 8650 ms");
+        assertEquals(longTimeout, reload.ringId(3), "no node is evicted within 8650 ms");
 
         edit("token: 8000", "token: 2000");
         reload.underLoad(3, 3, () -> {
@@ -202,7 +202,7 @@ class ReloadMoreIT {
         assertNotEquals(longTimeout, reload.ringId(3));
         Matcher timeout = Pattern.compile("token timed out \\((\\d+)ms\\)")
                 .matcher(ring.logFile(2).substring(logged2) + ring.logFile(3).substring(logged3));
-        assertTrue(timeout.find(), "the nodes tell why");
+        assertTrue(timeout.find(), "the nodes log the reason");
         assertEquals("2650", timeout.group(1));
     }
 

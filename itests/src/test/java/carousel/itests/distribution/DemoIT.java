@@ -56,7 +56,7 @@ class DemoIT {
 
     /** Waits for a string, and returns its position. */
     private static int awaitText(Path output, int from, String text) throws Exception {
-        Await.until("the demo says " + text, Duration.ofSeconds(60), () -> {
+        Await.until("the demo prints " + text, Duration.ofSeconds(60), () -> {
             String all = read(output);
             if (all.indexOf(text, from) < 0) {
                 throw new IllegalStateException(all);

@@ -89,7 +89,7 @@ class DistributionIT {
         node.await("it is reported", () -> node.console().contains("broken.jar"));
         Path markerFile = directory.resolve("told");
         ProbeBundle.drop(node.home().resolve("deploy/probe.jar"), "1.0.0", markerFile);
-        node.await("hot deployment goes on", () -> Files.exists(markerFile));
+        node.await("hot deployment continues", () -> Files.exists(markerFile));
         Files.delete(node.home().resolve("deploy/probe.jar"));
         node.await("more polls go by", () -> !Files.exists(markerFile));
         assertEquals(
@@ -115,7 +115,7 @@ class DistributionIT {
                         .contains(
                                 "error   [MAIN  ] Corosync Cluster Engine exiting with status 18 at StateDirectory.java:"),
                 second::console);
-        assertTrue(node.shell("lb").contains("Active"), "the first one goes on");
+        assertTrue(node.shell("lb").contains("Active"), "the first node still runs");
     }
 
     @Test
@@ -157,7 +157,7 @@ class DistributionIT {
                 .start();
         assertEquals(0, kill.waitFor());
         node.await(
-                "ring and services are told",
+                "the ring and the services are reported",
                 () -> node.console().contains("ring 1.") && node.console().contains("service engine 2: "));
         assertTrue(node.process().isAlive());
     }

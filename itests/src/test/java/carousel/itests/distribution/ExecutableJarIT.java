@@ -79,7 +79,7 @@ class ExecutableJarIT {
                 assertEquals(1, unpacked.count());
             }
             node.destroy();
-            assertTrue(node.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it stops when it is told to");
+            assertTrue(node.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "the node stops on request");
             assertEquals(0, node.exitValue(), Files.readString(console));
         } finally {
             node.destroyForcibly().waitFor();

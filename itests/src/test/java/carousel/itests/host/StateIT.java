@@ -99,7 +99,7 @@ class StateIT {
     }
 
     private void awaitConsole(String text) throws InterruptedException {
-        Await.until("the node tells: " + text, TIMEOUT, () -> {
+        Await.until("the node logs: " + text, TIMEOUT, () -> {
             if (!console().contains(text)) {
                 throw new IllegalStateException(console());
             }
@@ -208,7 +208,7 @@ class StateIT {
                 .start();
         try {
             Await.until(
-                    "somebody listens",
+                    "a process listens",
                     TIMEOUT,
                     () -> Files.readString(received).startsWith("listening"));
             start("true", "NOTIFY_SOCKET=" + directory.resolve("notify"));
@@ -220,7 +220,7 @@ class StateIT {
             process.destroy();
             assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), this::console);
             Await.until(
-                    "the node says that it stops",
+                    "the node reports that it stops",
                     TIMEOUT,
                     () -> Files.readAllLines(received).contains("STOPPING=1"));
             List<String> lines = Files.readAllLines(received);

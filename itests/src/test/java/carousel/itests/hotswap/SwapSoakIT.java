@@ -171,7 +171,7 @@ class SwapSoakIT {
         for (Traffic sender : traffic) {
             sent += sender.stop();
         }
-        assertTrue(sent >= 10L * SWAPS, "only " + sent + " messages were sent beside " + SWAPS + " swaps");
+        assertTrue(sent >= 10L * SWAPS, "only " + sent + " messages were sent during " + SWAPS + " swaps");
         try {
             for (GroupPeer peer : peers) {
                 peer.awaitCount(sent, NamespaceRing.TIMEOUT);

@@ -166,7 +166,7 @@ final class LibknetPeer implements AutoCloseable {
         String text(String name) {
             String value = values.get(name);
             if (value == null) {
-                throw new IllegalArgumentException("knetpeer tells no " + name);
+                throw new IllegalArgumentException("knetpeer reports no " + name);
             }
             return value;
         }

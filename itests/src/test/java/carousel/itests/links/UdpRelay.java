@@ -59,7 +59,8 @@ final class UdpRelay implements AutoCloseable {
                 }
                 to.send(packet, target);
             } catch (IOException e) {
-                LOG.debug("Not relayed: closed, or too long, or nobody there; lost, as on any network", e);
+                LOG.debug(
+                        "Dropped a datagram: the relay is closed, the datagram is too long, or no receiver exists", e);
             }
         }
     }

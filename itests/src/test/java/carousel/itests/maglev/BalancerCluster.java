@@ -209,7 +209,7 @@ abstract class BalancerCluster {
         assertTrue(MaglevLab.answer(ADDRESS).startsWith("b"));
         set(3, "pool.web.backend.10.88.0.21.state", "disabled");
         Await.until(
-                "the minority says why it does not follow",
+                "the minority reports why it applies no changes",
                 MaglevLab.TIMEOUT,
                 () -> lab.node(3).shell("carousel:maglev").contains("Without quorum"));
         set(1, "pool.web.backend.more.addr", "10.88.0.13");

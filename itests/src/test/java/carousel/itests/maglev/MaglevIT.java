@@ -98,7 +98,7 @@ class MaglevIT {
     void downloadsSurviveBalancerFailureAndBreakOnlyWithTheirBackend() throws Exception {
         assertEquals(Set.of("b1", "b2", "b3"), responses());
         try (LongDownloads downloads = new LongDownloads(DOWNLOADS)) {
-            Map<String, Integer> all = downloads.awaitProgress("nobody is dead");
+            Map<String, Integer> all = downloads.awaitProgress("no node has failed");
             for (int number = 1; number <= 2; number++) {
                 assertTrue(
                         lab.values(number, "flows", "packets").stream().anyMatch(count -> !count.equals("0")),

@@ -202,7 +202,7 @@ final class MaglevLab {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        Await.until(command + " says \"" + printed + "\"", TIMEOUT, () -> {
+        Await.until(command + " prints \"" + printed + "\"", TIMEOUT, () -> {
             String all = Files.readString(log);
             if (!process.isAlive()) {
                 throw new IllegalStateException("it ended: " + all);

@@ -251,7 +251,7 @@ class ConsoleIT {
         page.press("Download");
         Path downloaded = directory.resolve(
                 page.run("return document.querySelector('[download]').download").toString());
-        Await.until("the archive is there", NamespaceRing.TIMEOUT, () -> Files.size(downloaded) > 0);
+        Await.until("the archive exists", NamespaceRing.TIMEOUT, () -> Files.size(downloaded) > 0);
         assertEquals(true, page.run("return document.querySelector('.chart img').naturalWidth > 0"));
         Path written = directory.resolve("command.zip");
         ring.node(3).shell("carousel:incident " + written);

@@ -71,7 +71,7 @@ class EventsIT {
                 """.formatted(
                         OWN_PORT, socket, program));
         Deployment.drop(node, Path.of(System.getProperty("notify.jar")));
-        Await.until("quorum is told", NamespaceRing.TIMEOUT, () -> lines().contains("node3[3] is now quorate"));
+        Await.until("quorum is reported", NamespaceRing.TIMEOUT, () -> lines().contains("node3[3] is now quorate"));
     }
 
     private BackgroundRun snmptrapd(int port) throws Exception {
@@ -118,7 +118,7 @@ class EventsIT {
         original.awaitText("link 1 to node 2 is now disconnected\n");
         clients.ring().cluster().run("heal");
         clients.ring().awaitRing(1, 2, NODE);
-        Await.untilAsserted("all is told", NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("all events are reported", NamespaceRing.TIMEOUT, () -> {
             List<String> expected =
                     notices(original.output()).stream().skip(knownToOriginal).toList();
             assertEquals(4 + 8 + 2, expected.stream().distinct().count(), "members, links, quorum: " + expected);

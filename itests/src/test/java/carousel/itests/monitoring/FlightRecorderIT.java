@@ -161,7 +161,7 @@ class FlightRecorderIT {
         node.restart();
         node.awaitMembers(NamespaceRing.TIMEOUT, 1);
         Await.until(
-                "the next process tells",
+                "the next process reports it",
                 NamespaceRing.TIMEOUT,
                 () -> node.log().contains("Process " + dead + " did not exit cleanly. Its flight data is in " + state));
         String text = replay(state.resolve("fdata"));

@@ -58,7 +58,7 @@ class MetricsIT {
         Path settings = node.home().resolve("etc/carousel.metrics.cfg");
         Files.writeString(settings, "http.port = 0\n"); // the default port may be in use on a test machine
         node.await(
-                "the new port is told",
+                "the new port is reported",
                 () -> address().matches("http://127\\.0\\.0\\.1:\\d+/metrics")
                         && !address().matches(".*:966[46]/.*"));
         String metrics = scrape(address());

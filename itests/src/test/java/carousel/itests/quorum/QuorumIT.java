@@ -165,7 +165,9 @@ class QuorumIT {
         ring.cluster().run("heal");
         ring.awaitRing(1, 2, 3);
         Await.until(
-                "node 3 goes on", NamespaceRing.TIMEOUT, () -> notifications().endsWith("go on [1, 2, 3]"));
+                "node 3 is quorate",
+                NamespaceRing.TIMEOUT,
+                () -> notifications().endsWith("go on [1, 2, 3]"));
         awaitAgreement("3", "3", "2");
         String log = ring.log(3);
         assertTrue(log.contains("This node is within the non-primary component and will NOT provide any services."));
@@ -215,12 +217,12 @@ class QuorumIT {
                         .equals("0\n"));
         String line = "wait_for_all_status reset by user on node ";
         Await.until(
-                "all have heard of it",
+                "all nodes see the change",
                 NamespaceRing.TIMEOUT,
                 () -> ring.log(1).contains(line + 3) && ring.log(3).contains(line + 3));
         real(1, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1");
         Await.until(
-                "node 3 has heard of it",
+                "node 3 sees the change",
                 NamespaceRing.TIMEOUT,
                 () -> ring.log(3).contains(line + 1));
     }

@@ -75,7 +75,7 @@ class QuorumReloadIT {
         }
         assertTrue(
                 2 * nondeterministic <= SCENARIOS + 1,
-                nondeterministic + " lives of " + SCENARIOS + " were cut short by chance");
+                nondeterministic + " runs of " + SCENARIOS + " ended early on a race");
     }
 
     private void live(Random random) throws IOException, InterruptedException {

@@ -43,7 +43,7 @@ class YkdIT {
     /** Until the Carousel node is told this, and a real one goes on or does not. */
     private void await(String expected, int realNode, boolean staysQuorate) throws InterruptedException {
         Await.until(
-                "node 3 is told " + expected + ", node " + realNode + (staysQuorate ? " goes on" : " stops"),
+                "node 3 receives " + expected + ", node " + realNode + (staysQuorate ? " is quorate" : " is not"),
                 NamespaceRing.TIMEOUT,
                 () -> notifications().endsWith(expected) && daemonStaysQuorate(realNode) == staysQuorate);
     }

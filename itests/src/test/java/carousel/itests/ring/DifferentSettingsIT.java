@@ -181,7 +181,7 @@ class DifferentSettingsIT {
 
     private void awaitLog(String errorMessage) throws InterruptedException {
         Await.until(
-                "node 2 says: " + errorMessage,
+                "node 2 logs: " + errorMessage,
                 NamespaceRing.TIMEOUT,
                 () -> ring.log(2).contains(errorMessage));
     }

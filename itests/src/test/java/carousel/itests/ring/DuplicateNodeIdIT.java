@@ -116,7 +116,7 @@ class DuplicateNodeIdIT {
         for (int id = 1; id <= 2; id++) {
             int node = id;
             Await.until(
-                    "node " + id + " tells of it",
+                    "node " + id + " reports it",
                     NamespaceRing.TIMEOUT,
                     () -> ring.log(node).contains(LOST));
         }

@@ -272,7 +272,7 @@ class MixedRingIT {
         Throwable problem = sending.handle((done, failure) -> failure).get(60, TimeUnit.SECONDS);
         assertTrue(
                 String.valueOf(problem).contains("changed between the fragments"),
-                () -> "joins met no message under way: " + problem);
+                () -> "no message was in flight at a join: " + problem);
         for (GroupPeer peer : peers) {
             peer.awaitMembers(3, NamespaceRing.TIMEOUT);
         }
@@ -308,7 +308,7 @@ class MixedRingIT {
         second.awaitMembers(NamespaceRing.TIMEOUT, 3);
         for (int id : new int[] {1, 2}) {
             Await.until(
-                    "node " + id + " tells of the second node 3",
+                    "node " + id + " reports the second node 3",
                     NamespaceRing.TIMEOUT,
                     () -> ring.log(id).contains("rx: Packet rejected from 10.77.0.4:5405"));
         }
@@ -336,6 +336,6 @@ class MixedRingIT {
         assertEquals(
                 1500L * rounds,
                 MessageLog.events(peer(1).log(), 3).messages().size() - 1,
-                "nobody was missed, and there was no new ring under load alone (E-24)");
+                "load alone must not evict a node or form a new ring (E-24)");
     }
 }

@@ -233,7 +233,7 @@ class ThreeNamespacesIT {
                     () -> afterMerge(peer).size() == 1 + 600);
         }
         assertSameEvents(peers.get(0), peers.get(1));
-        assertEquals(afterMerge(peers.get(0)), afterMerge(peers.get(2)), "from the new ring on all hear the same");
+        assertEquals(afterMerge(peers.get(0)), afterMerge(peers.get(2)), "all deliver the same in the new ring");
         // NODEDOWN once, NODEUP once per group
         assertEquals(1, changes(peers.get(0), "-3:", "/3"));
         assertEquals(1, changes(peers.get(0), "+3:", "/4"));
@@ -305,7 +305,7 @@ class ThreeNamespacesIT {
         peers.get(0).awaitMembers(2, NamespaceRing.TIMEOUT);
         peers.get(0).awaitCount(640, NamespaceRing.TIMEOUT);
         ring.node(3).shell("load:resume slow");
-        Await.until("the slow one is told why", NamespaceRing.TIMEOUT, () -> {
+        Await.until("the slow client gets the reason", NamespaceRing.TIMEOUT, () -> {
             peers.get(2).count();
             return Files.readAllLines(peers.get(2).log()).stream().anyMatch(line -> line.startsWith("E "));
         });

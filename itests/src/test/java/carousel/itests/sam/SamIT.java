@@ -128,7 +128,7 @@ class SamIT {
         Map<String, Application> before = awaitRunning("stays", "changes", "goes");
         assertEquals(new Application("failed", 0, 0), before.get("wrong"));
         String rejection = "The settings of application wrong are rejected: there is no program no-such-program in ";
-        Await.until("the refusal is told", TIMEOUT, () -> node.log().contains(rejection));
+        Await.until("the rejection is logged", TIMEOUT, () -> node.log().contains(rejection));
         configure(APPLICATIONS
                 .replace("sleep 1002", "sleep 1004")
                 .replace("name: goes", "name: comes")
@@ -150,7 +150,7 @@ class SamIT {
         configure(APPLICATIONS.replace("sleep 1001", "/no/such/program"));
         node.shell("carousel:reload");
         Await.until(
-                "the next refusal is told",
+                "the next rejection is logged",
                 TIMEOUT,
                 () -> node.log().contains("there is no program /no/such/program."));
         assertEquals(before.get("stays"), applications().get("stays"));

@@ -206,7 +206,7 @@ class ManySatellitesIT {
         crowd.join(3, crowd.cluster.node(3).service(Cpg.class));
         crowd.awaitMembers(ALL);
         awaitOneList(1, 2, 3);
-        assertNull(crowd.held().get(3), "nobody is moved without being asked");
+        assertNull(crowd.held().get(3), "no satellite moves without a request");
         SatelliteCrowd.command(crowd.cluster.node(3), "spread");
         crowd.awaitSpread(1, 2, 3);
         crowd.awaitMembers(ALL);

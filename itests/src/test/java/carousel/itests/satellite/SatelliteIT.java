@@ -269,7 +269,7 @@ class SatelliteIT {
                 .redirectOutput(directory.resolve("pacemakerd").toFile())
                 .start();
         try {
-            Await.untilAsserted("Pacemaker has heard of the ring", NamespaceRing.TIMEOUT, () -> {
+            Await.untilAsserted("Pacemaker sees the ring", NamespaceRing.TIMEOUT, () -> {
                 String output = tool(SATELLITE_SLOT, "cat", "/var/log/pacemaker/pacemaker.log");
                 assertTrue(output.contains("Quorum acquired"), output);
                 assertTrue(output.matches("(?s).*Quorum retained \\| membership=\\d+ members=3.*"), output);

@@ -331,7 +331,7 @@ class CmapIT {
         output("felix:stop carousel.service.cmap");
         fails("carousel:cmapctl -g totem.version", "Failed to initialize the cmap API. Error CS_ERR_LIBRARY");
         output("felix:start " + number.group(1)); // takes no names
-        Await.until("the keys are there again", NamespaceRing.TIMEOUT, () -> {
+        Await.until("the keys exist again", NamespaceRing.TIMEOUT, () -> {
             TreeSet<String> missing = new TreeSet<>(before);
             missing.removeAll(MapText.of(carousel("carousel:cmapctl").output()).keys());
             if (!missing.isEmpty()) {

@@ -35,7 +35,7 @@ class RemoteShutdownIT {
 
     private void awaitLine(int id, String line) throws InterruptedException {
         Await.until(
-                "node " + id + " tells: " + line,
+                "node " + id + " logs: " + line,
                 NamespaceRing.TIMEOUT,
                 () -> ring.log(id).contains(line));
     }

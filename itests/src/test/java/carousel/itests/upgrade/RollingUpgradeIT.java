@@ -133,7 +133,7 @@ class RollingUpgradeIT {
         }
         join(id);
         LoadPeer returned = peers.get(id);
-        Await.until("node " + id + " hears the others", TIMEOUT, () -> returned.count() > 0);
+        Await.until("node " + id + " receives messages", TIMEOUT, () -> returned.count() > 0);
 
         long sent = 0;
         for (Traffic sender : senders) {
@@ -144,7 +144,7 @@ class RollingUpgradeIT {
         }
         MessageLog first = MessageLog.read(peers.get(others.get(0)).log());
         first.assertEndsLike(MessageLog.read(peers.get(others.get(1)).log()));
-        Await.until("node " + id + " has heard the last", TIMEOUT, () -> {
+        Await.until("node " + id + " has the last message", TIMEOUT, () -> {
             returned.count(); // writes the log
             first.assertEndsLike(MessageLog.read(returned.log()));
             return true;

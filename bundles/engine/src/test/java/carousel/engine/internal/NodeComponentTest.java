@@ -396,7 +396,7 @@ class NodeComponentTest {
 
             @Override
             public CompletableFuture<Void> reopen() {
-                throw new AssertionError("nobody asked");
+                throw new AssertionError("unexpected call");
             }
         });
         start();
@@ -416,7 +416,7 @@ class NodeComponentTest {
 
             @Override
             public CompletableFuture<Void> reopen() {
-                throw new AssertionError("nobody asked");
+                throw new AssertionError("unexpected call");
             }
         });
         assertEquals(List.of(LoggingConfiguration.defaults()), applied);

@@ -113,7 +113,7 @@ class NodeEngineTest {
         assertTrue(node.isUpToDate());
         FakeService three = new FakeService(3, "three", log);
         node.attach(three);
-        assertTrue(node.isSynchronised(), "the ring has yet to hear of it");
+        assertTrue(node.isSynchronised(), "the ring has not been notified yet");
         assertFalse(node.isUpToDate());
         RingId next = new RingId(1, 12);
         totem.form(next, List.of(1), List.of(1));

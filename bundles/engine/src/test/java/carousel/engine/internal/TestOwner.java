@@ -42,7 +42,7 @@ record TestOwner(List<Throwable> failures) implements NodeEngine.Owner {
 
     @Override
     public void shutDown() {
-        throw new AssertionError("nobody asked to shut down");
+        throw new AssertionError("no shutdown was requested");
     }
 
     @Override

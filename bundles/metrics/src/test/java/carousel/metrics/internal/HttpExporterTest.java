@@ -269,7 +269,7 @@ class HttpExporterTest {
             node.ring = new RingId(1, 4);
             assertEquals("503 a new ring is forming", get(exporter, "/-/ready"));
             node.synchronised = true;
-            assertEquals("200 ready", get(exporter, "/-/ready"), "nobody counts votes");
+            assertEquals("200 ready", get(exporter, "/-/ready"), "there is no quorum provider");
             quorum = new FixedQuorum(null, false);
             assertEquals("503 the partition of nodes [1, 2] is not quorate", get(exporter, "/-/ready"));
             quorum = new FixedQuorum(null);

@@ -169,7 +169,7 @@ class SteadyStateTest {
         assertEquals(delivered + TokenPacing.MIN_MESSAGES, members[1].delivered, "they do not wait");
         before = tokens();
         idle(1);
-        assertTrue(tokens() - before > 10, "it goes on: " + (tokens() - before));
+        assertTrue(tokens() - before > 10, "tokens sent: " + (tokens() - before));
     }
 
     private final class Member implements TotemListener, TotemNetwork, RingStore {

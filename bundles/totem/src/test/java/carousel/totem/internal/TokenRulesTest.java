@@ -90,7 +90,7 @@ class TokenRulesTest {
             assertEquals(tokens + 1, representative.sent(MessageType.ORF_TOKEN));
             members.runMillis(14);
         }
-        assertEquals(cancels, representative.sent(MessageType.HOLD_CANCEL), "it has nobody to ask");
+        assertEquals(cancels, representative.sent(MessageType.HOLD_CANCEL), "no request is needed");
     }
 
     @Test

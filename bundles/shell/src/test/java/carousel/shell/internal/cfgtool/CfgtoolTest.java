@@ -35,7 +35,7 @@ public class CfgtoolTest {
     public static final class FakeCfg implements Cfg {
         @Override
         public CfgTrack track(ShutdownListener listener) {
-            throw new UnsupportedOperationException("cfgtool asks nobody");
+            throw new UnsupportedOperationException("cfgtool does not call this");
         }
 
         final List<String> log = new ArrayList<>();

@@ -23,7 +23,8 @@ class LoadTest extends Scenario {
         startTraffic(1, 60_000); // far more than 50 packets per rotation of 60 ms
         simulation.runMillis(4000);
         assertViews(before, 1, 2, 3);
-        assertTrue(simulation.nodes().stream().allMatch(node -> node.rejectedSends() > 0), "nobody was refused");
+        assertTrue(
+                simulation.nodes().stream().allMatch(node -> node.rejectedSends() > 0), "a node had no rejected send");
         long min = simulation.nodes().stream()
                 .mapToLong(node -> node.status().messagesSent())
                 .min()

@@ -87,7 +87,7 @@ class LossTest extends Scenario {
         simulation.runMillis(200);
         assertTrue(simulation.wire.tokensSent() - sent < 10, "the token did not stop");
         simulation.runMillis(100);
-        assertTrue(simulation.wire.tokensSent() - sent > 20, "the token did not go on");
+        assertTrue(simulation.wire.tokensSent() - sent > 20, "the token stopped");
         finish();
         assertViews(before, 1, 2, 3);
     }

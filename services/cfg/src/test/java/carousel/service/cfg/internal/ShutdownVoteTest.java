@@ -59,7 +59,7 @@ class ShutdownVoteTest {
         assertThrows(
                 CancellationException.class,
                 () -> requested.get(0).get(10, TimeUnit.SECONDS),
-                "who was asked is told that its time is over, by the thread of the clock");
+                "the timer thread cancels the listener's request at the timeout");
         hasty.start(ShutdownMode.REGARDLESS).join();
     }
 
@@ -136,7 +136,7 @@ class ShutdownVoteTest {
             return later;
         });
         vote.start(ShutdownMode.REQUEST).cancel(false);
-        assertTrue(requested.get(0).isCancelled(), "who was asked is told that its answer is not waited for");
+        assertTrue(requested.get(0).isCancelled(), "the listener's pending request is cancelled");
         CompletableFuture<Void> second = vote.start(ShutdownMode.REQUEST);
         assertEquals(2, requested.size());
         requested.get(1).complete(true);

@@ -211,7 +211,7 @@ class MapAccessTest {
         node.ring.put(RingCounter.MCAST_TX, 6L);
         poll();
         assertEquals(1, events.size());
-        assertEquals(0, polls.size(), "nobody looks any more");
+        assertEquals(0, polls.size(), "polling has stopped");
     }
 
     @Test

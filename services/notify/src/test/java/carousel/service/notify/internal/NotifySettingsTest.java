@@ -84,6 +84,6 @@ class NotifySettingsTest {
         assertEquals(5, settings.problems().size(), settings.problems()::toString);
         assertTrue(settings.isLogged());
         assertEquals(List.of(new Manager("c", 162)), settings.snmp().managers());
-        assertFalse(settings.hasTraps(), "nobody would accept what a user without passwords sends");
+        assertFalse(settings.hasTraps(), "no receiver accepts traps from a user without passwords");
     }
 }

@@ -170,7 +170,7 @@ class DeviceTest {
         assertEquals(VOTES, seen(2, 1));
         poll(cluster, 1, true);
         cluster.advance(TIMEOUT_MILLIS - 1);
-        assertEquals(VOTES, seen(2, 1), "it was heard meanwhile");
+        assertEquals(VOTES, seen(2, 1), "the device has polled in the meantime");
         cluster.advance(1);
         assertEquals(SILENT, seen(2, 1));
         assertEquals("3 2 2", cluster.numbers(1));

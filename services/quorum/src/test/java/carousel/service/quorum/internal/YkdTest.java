@@ -148,9 +148,9 @@ class YkdTest {
         ring(1, 2, 3, 4, 5);
         begin(1, 2, 3);
         deliver(4, 1, 2, 3);
-        assertEquals("1- 2- 3- 4+ 5+", quorate(), "the attempt is under way, 4 and 5 have not noticed");
+        assertEquals("1- 2- 3- 4+ 5+", quorate(), "the attempt is pending, 4 and 5 have not noticed");
         ring(1, 4, 5);
-        assertEquals(false, node(1).quorate, "2 and 3 may go on without it");
+        assertEquals(false, node(1).quorate, "2 and 3 may be quorate without node 1");
         ring(1, 2);
         assertEquals(false, node(1).quorate, "that is not half of the five");
         ring(1, 2, 4);

@@ -103,7 +103,7 @@ final class FakeMachine implements Host, Probes {
             throw new IOException(problem);
         }
         if (!guards.contains(guardId) || !process(guardId).isAlive()) {
-            throw new AssertionError("nobody guards " + application.name());
+            throw new AssertionError("no guard watches " + application.name());
         }
         lastCommand = application.command();
         long pid = lastPid + 1;

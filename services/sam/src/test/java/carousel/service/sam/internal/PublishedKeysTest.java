@@ -107,7 +107,7 @@ class PublishedKeysTest {
         next.resume(supervisor.handOver());
         next.start("app");
         assertEquals("stopped", String.valueOf(machine.map.get(PREFIX + "103.state")));
-        assertEquals(4, machine.map.keys.size(), "the others are gone, whoever wrote them");
+        assertEquals(4, machine.map.keys.size(), "all other keys are deleted");
     }
 
     @Test

@@ -99,7 +99,7 @@ class SupervisorTest {
         assertEquals("was killed by signal 9", status().lastFailure());
         advance(60_000);
         machine.exitLastInstance(0);
-        assertEquals(State.RUNNING, state(), "it ran for long enough to begin anew");
+        assertEquals(State.RUNNING, state(), "a long run resets the restart count");
         assertEquals(10, status().restarts());
     }
 
@@ -126,7 +126,7 @@ class SupervisorTest {
         add(BEATING);
         machine.exitsOnWarning = false;
         advance(100_000);
-        assertEquals(State.STARTING, state(), "nobody waits for one that has not begun");
+        assertEquals(State.STARTING, state(), "an application that has not started has no timeout");
         FakeChild child = connect(1);
         send(child, Kind.START);
         for (int i = 0; i < 10; i++) {

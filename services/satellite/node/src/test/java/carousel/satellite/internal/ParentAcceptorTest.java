@@ -242,7 +242,7 @@ class ParentAcceptorTest {
         for (Socket unauthenticated : flood) {
             unauthenticated.setSoTimeout(TIMEOUT_SECONDS * 1000);
             byte[] received = unauthenticated.getInputStream().readAllBytes();
-            assertTrue(received.length <= ALERT_BYTES, () -> received.length + " bytes for a stranger");
+            assertTrue(received.length <= ALERT_BYTES, () -> received.length + " bytes sent before authentication");
             unauthenticated.close();
         }
     }

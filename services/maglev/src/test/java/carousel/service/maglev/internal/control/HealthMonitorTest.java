@@ -89,7 +89,7 @@ class HealthMonitorTest {
         monitor.apply(configuration("check.web.interval_ms", "1000"));
         late.accept(true);
         assertEquals(1, reported.size(), "the old question is void");
-        assertEquals(1, pending.size(), "the new one is asked at once");
+        assertEquals(1, pending.size(), "the new backend is checked immediately");
         completeCheck(true);
         completeCheck(true);
         assertEquals(1, reported.size(), "it has to rise as before");

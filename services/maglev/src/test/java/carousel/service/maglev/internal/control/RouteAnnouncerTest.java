@@ -59,7 +59,7 @@ class RouteAnnouncerTest {
         assertEquals(List.of("a2: withdraw 192.0.2.10"), hookCalls());
         assertTrue(announcer.withdrawAll().join());
         assertEquals(List.of("a2: withdraw 2001:db8:f::10"), hookCalls());
-        assertFalse(announcer.withdrawAll().join(), "nobody knows of an address any more");
+        assertFalse(announcer.withdrawAll().join(), "no address is announced any more");
     }
 
     @Test
@@ -83,7 +83,7 @@ class RouteAnnouncerTest {
         announcer.setHook(program("a", "test -e " + directory.resolve("daemon")));
         announcer.setAddresses(Set.of(WEB));
         announcer.retryFailed();
-        assertEquals(List.of("a2: announce 192.0.2.10"), hookCalls(), "not at once");
+        assertEquals(List.of("a2: announce 192.0.2.10"), hookCalls(), "not immediately");
         clock.advanceMillis(10_000);
         announcer.retryFailed();
         assertEquals(List.of("a2: announce 192.0.2.10"), hookCalls());
@@ -106,7 +106,7 @@ class RouteAnnouncerTest {
         while (runs(hookCalls.get(1)) && System.nanoTime() - end < 0) {
             Thread.onSpinWait();
         }
-        assertFalse(runs(hookCalls.get(1)), "what it has started goes on");
+        assertFalse(runs(hookCalls.get(1)), "the hook's child process still runs");
         assertFalse(withShortTimeout.withdrawAll().join(), "it was never announced");
     }
 

@@ -87,12 +87,12 @@ class RosterTest {
         connectAll(roster, 1, 2, 3);
         SortedSet<Integer> before = roster.of(1);
         roster.parents(List.of(1, 2), false);
-        assertTrue(roster.of(1).containsAll(before), "who has a parent keeps it");
+        assertTrue(roster.of(1).containsAll(before), "assigned satellites keep their parent");
         assertEquals(9, roster.of(1).size() + roster.of(2).size());
         assertTrue(Math.abs(roster.of(1).size() - roster.of(2).size()) <= 1);
         connectAll(roster, 1, 2);
         meet(roster, 1, 2, 3);
-        assertEquals(0, roster.of(3).size(), "nobody is moved without being asked");
+        assertEquals(0, roster.of(3).size(), "no satellite moves without a request");
         roster.spread().forEach((satellite, parent) -> roster.held(parent, satellite));
         for (int parent = 1; parent <= 3; parent++) {
             assertEquals(3, roster.of(parent).size());
@@ -119,7 +119,7 @@ class RosterTest {
         roster.markUnable(1, FIRST);
         assertEquals(1, roster.of(2).size());
         roster.markUnable(2, FIRST);
-        assertEquals(1, roster.of(1).size() + roster.of(2).size(), "one goes on trying");
+        assertEquals(1, roster.of(1).size() + roster.of(2).size(), "one parent keeps trying");
         assertEquals(0, roster.of(3).size());
     }
 
@@ -149,7 +149,7 @@ class RosterTest {
         roster.held(3, FIRST);
         assertEquals(3, roster.holders().get(FIRST));
         roster.released(3, FIRST, 7);
-        assertEquals(1, roster.of(1).size() + roster.of(3).size(), "somebody has it although 7 is no parent");
+        assertEquals(1, roster.of(1).size() + roster.of(3).size(), "assigned although 7 is not a parent");
     }
 
     @Test
