@@ -2,5 +2,5 @@ package carousel.itest.simulator;
 
 import carousel.itest.simulator.check.Stream;
 
-/** A message that others ride on. */
+/** Identifies a message of the simulated ring to which the simulator attaches the messages of hosted services. */
 record CarrierMessage(Stream stream, int sender, int incarnation, int number) {}

@@ -5,11 +5,11 @@ import java.util.Random;
 
 /** Changes bytes of a copy of a datagram. */
 final class Corruption {
-    /** Magic, version and type (totem-wire 2): what a receiver looks at first. */
+    /** The length of the magic number, version and type, which a receiver checks first (totem-wire 2). */
     private static final int HEADER_BYTES_CHECKED = 4;
 
     private static final int TYPE = 3;
-    /** A type that does not exist, to be added to one that does. */
+    /** Added to a valid message type, this gives an invalid type. */
     private static final int NO_TYPE = 0x40;
 
     private static final int MAX_FLIPS = 3;
@@ -20,7 +20,9 @@ final class Corruption {
         this.random = random;
     }
 
-    /** Damage that no receiver can miss: in the first bytes, or cut off before the fixed part of any type ends. */
+    /**
+     * Returns a copy that every receiver rejects: its first bytes are changed, or it is truncated within its header.
+     */
     byte[] detectable(byte[] datagram) {
         int at = random.nextInt(HEADER_BYTES_CHECKED + 1);
         if (at == HEADER_BYTES_CHECKED) {
@@ -31,7 +33,7 @@ final class Corruption {
         return damaged;
     }
 
-    /** Damage anywhere, also where nobody can tell. */
+    /** Returns a copy that is damaged at random positions, where a receiver may not detect it. */
     byte[] anywhere(byte[] datagram) {
         if (random.nextInt(10) == 0) {
             return Arrays.copyOf(datagram, random.nextInt(datagram.length));

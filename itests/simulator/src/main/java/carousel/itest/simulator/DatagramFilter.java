@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 /** Decides what the network loses on purpose. */
 @FunctionalInterface
 public interface DatagramFilter {
-    /** Whether the datagram is lost on this way; it stands between position and limit, little endian. */
+    /**
+     * Returns whether to drop the datagram on this path. It lies between position and limit, in little-endian order.
+     */
     boolean drops(int from, int to, ByteBuffer datagram);
 }

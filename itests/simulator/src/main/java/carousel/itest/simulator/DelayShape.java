@@ -2,23 +2,27 @@ package carousel.itest.simulator;
 
 import java.util.Random;
 
-/** How the time on the way is distributed between its bounds. */
+/** The distribution of the network delay between its lower and upper bounds. */
 public enum DelayShape {
-    /** Each time between the bounds alike. */
+    /** All delays between the bounds are equally likely. */
     UNIFORM {
         @Override
         long nanos(Random random, long minNanos, long maxNanos) {
             return minNanos + (long) (random.nextDouble() * (maxNanos - minNanos));
         }
     },
-    /** Most near the lower bound, some far above; the upper bound is three times the mean above the lower. */
+    /**
+     * Most delays are near the lower bound. The mean lies a third of the way to the upper bound, which can be exceeded.
+     */
     EXPONENTIAL {
         @Override
         long nanos(Random random, long minNanos, long maxNanos) {
             return minNanos + (long) (-Math.log(1 - random.nextDouble()) * (maxNanos - minNanos) / 3);
         }
     },
-    /** Most near the middle; each bound is two standard deviations away, nothing is below the lower one. */
+    /**
+     * Most delays are near the middle. Each bound is two standard deviations away. No delay is below the lower bound.
+     */
     NORMAL {
         @Override
         long nanos(Random random, long minNanos, long maxNanos) {

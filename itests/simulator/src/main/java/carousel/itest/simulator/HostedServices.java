@@ -5,24 +5,24 @@ import carousel.itest.simulator.check.Stream;
 import java.util.List;
 
 /**
- * Services of one incarnation of a node. What they say rides on messages that the node sends anyway: so it has a place in the order of the ring, and changes nothing
- * on the wire.
+ * The services of one incarnation of a node. The simulator attaches their messages to messages that the node sends
+ * anyway, so they follow the ring's total order without changing the datagrams.
  */
 interface HostedServices {
     /**
-     * A ring was formed, and its synchronisation begins.
+     * Called when a ring has formed and its synchronisation begins.
      *
-     * @param transitional who came along from the ring before
+     * @param transitional the members that come from the same previous ring
      */
     void ringFormed(List<Integer> transitional, List<Integer> members, RingId ring);
 
-    /** The node sends a message; what was to be said in a synchronisation rides on one of that stream. */
+    /** Called when the node sends a message. Synchronisation data is attached only to the synchronisation stream. */
     void sent(Stream stream, int number);
 
-    /** A message of a node's incarnation was delivered. */
+    /** Called when the node delivers a message from an incarnation of a sender. */
     void delivered(Stream stream, int sender, int incarnation, int number);
 
-    /** Everybody has said what there was to say. */
+    /** Called when all members have sent their synchronisation data. */
     void activate();
 
     /** The synchronisation is complete. */

@@ -29,7 +29,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The groups and the satellites of one incarnation of a node, by the real services. */
+/** Runs the real cpg and satellite services for one incarnation of a node. */
 final class ParentMember implements HostedServices, ServiceContext {
     private final SimulatedNode node;
     private final NodeLog log;
@@ -41,9 +41,9 @@ final class ParentMember implements HostedServices, ServiceContext {
     private List<Integer> members = List.of();
     private boolean synchronised;
     private boolean processing;
-    /** What each member is to do when the next message of this node is delivered there. */
+    /** The effects that each member applies when it delivers this node's next message. */
     private List<Consumer<ParentMember>> unsent = new ArrayList<>();
-    /** The same of the synchronisation. */
+    /** The effects that each member applies when it delivers this node's next synchronisation message. */
     private List<Consumer<ParentMember>> unsentLists = new ArrayList<>();
 
     final SimulatedLoop loop;
@@ -191,7 +191,7 @@ final class ParentMember implements HostedServices, ServiceContext {
     }
 
     private void sendCarrier() {
-        if (!unsent.isEmpty()) { // else another message has taken them along
+        if (!unsent.isEmpty()) { // otherwise an earlier message has already carried the effects
             node.send(SimulatedNode.MIN_MESSAGE_BYTES);
         }
     }

@@ -11,15 +11,18 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** What a member of the group on a node of the ring is told: satellites of that node have to be told the same. */
+/** Records the events that a group member on a parent node receives. Its satellites must receive the same events. */
 final class ParentView implements GroupListener {
-    /** A message by its number, and the node of its sender. */
+    /** Identifies a message by its sender's node id and its number. */
     record Delivery(int sender, long number) {}
 
     /** All messages, in order. */
     final List<Delivery> messages = new ArrayList<>();
 
-    /** For each node and each time that it joined, how many messages there were before: the next one is the first for it. */
+    /**
+     * For each node, the number of messages delivered before each of its joins, which is the index of its first
+     * message.
+     */
     final Map<Integer, List<Integer>> joins = new HashMap<>();
 
     /** The nodes that have members. */

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The votes of all nodes, the file that they follow, and property V-1: of two rings, at most one may go on.
+ * Runs the quorum service on all nodes, and checks property V-1: at most one of two concurrent rings is quorate.
  *
- * <p>Their messages ride on those that the nodes send anyway. So they have a place in the order of the ring, and change nothing on the
- * wire: a seed does the same with votes and without.
+ * <p>The service's messages are attached to messages that the nodes send anyway. They follow the ring's total order
+ * without changing the datagrams, so a seed gives the same run with and without this check.
  */
 final class QuorumCheck {
     private static final int MAX_RELOAD_GAP_MILLIS = 2000;
@@ -70,12 +70,12 @@ final class QuorumCheck {
         return new VotingMember(nodeId, loop, counters.get(), file.current());
     }
 
-    /** What lets a member take part in its ring. */
+    /** Returns the adapter that passes a node's ring events to its quorum service. */
     HostedServices hostedServices(VotingMember member, NodeLog log) {
         return new HostedVotes(this, member, log);
     }
 
-    /** A node sends a message: what its votes have to say rides on it. */
+    /** Attaches the quorum service's pending messages to a message that the node sends. */
     private void sent(VotingMember member, Stream stream, NodeLog log, int number) {
         List<Consumer<VotingMember>> unsent = member.takeUnsent();
         if (!unsent.isEmpty()) {
@@ -107,7 +107,9 @@ final class QuorumCheck {
         });
     }
 
-    /** One node that does not count by the file yet tells its ring to read it. When all do, the file changes. */
+    /**
+     * Makes one node with an outdated configuration request a reload. If all nodes are up to date, changes the file.
+     */
     private void reload() {
         List<VotingMember> outdated = members().stream()
                 .filter(member -> !member.uses(file.current()))
@@ -127,8 +129,9 @@ final class QuorumCheck {
     }
 
     /**
-     * V-1. It holds while all who run count by one file. A ring counts while all its members are in it and have heard the same: who has
-     * not noticed yet that the others are gone goes on for a moment, as with Corosync.
+     * Checks V-1, which holds only while all running nodes use the same configuration. A ring is checked only while all
+     * its members are in it and have delivered the same messages. As in Corosync, a node stays quorate until it detects
+     * that the others have left.
      */
     private void check() {
         if (!simulation.checker.areContentsIntact()
@@ -147,7 +150,7 @@ final class QuorumCheck {
         }
     }
 
-    /** Whether the ring of its first member is whole, and somebody in it is quorate. */
+    /** Returns whether this node's ring still has all its members, and at least one of them is quorate. */
     private boolean isQuorateRing(SimulatedNode first) {
         List<SimulatedNode> nodes =
                 first.members().stream().map(simulation::node).toList();

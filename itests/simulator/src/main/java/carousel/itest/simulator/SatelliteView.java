@@ -13,27 +13,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the member of a satellite is told, held against what its parent's is: from the first on each message and no other, in the same order (L-1); none
- * twice (L-2); and without a parent only what it has said itself (L-3).
+ * Checks the events of a group member on a satellite against those on its parent. From its first message on, the
+ * satellite must receive the same messages in the same order (L-1), and none twice (L-2). Without a parent, it must
+ * receive only its own messages (L-3).
  */
 final class SatelliteView implements GroupListener {
-    /** Who can say what the satellite ought to hear. */
+    /** Supplies the events that the satellite should receive. */
     interface Context {
         /** The views of the node that is the satellite's parent now, in each of its incarnations; null while the satellite is alone. */
         @Nullable
         List<ParentView> parent();
 
-        /** A property does not hold. Returns, since whoever calls listeners goes on whatever they throw. */
+        /** Reports a violated property. It does not throw, because the caller of a listener ignores exceptions. */
         void violated(String text);
     }
 
     private final int id;
     private final Context context;
     private final Set<Long> received = new HashSet<>();
-    /** Own messages. */
+    /** The numbers of the messages that this satellite has sent. */
     private final Set<Long> sent = new HashSet<>();
 
-    /** Whether it was alone: the first message that the next parent tells is where it begins to follow. */
+    /** Whether the satellite had no parent, so that the next parent's first message sets the starting position. */
     private boolean isBeginning = true;
 
     private @Nullable ParentView currentView;
@@ -96,7 +97,7 @@ final class SatelliteView implements GroupListener {
         return true;
     }
 
-    /** The place of the next message that it ought to be told. */
+    /** Returns the index of the next message that the satellite should receive. */
     private int nextExpected(ParentView view, int from) {
         int position = from;
         while (position < view.messages.size() && !isDue(view.messages.get(position))) {
@@ -105,12 +106,15 @@ final class SatelliteView implements GroupListener {
         return position;
     }
 
-    /** Its own may come into the ring late, when it has heard them alone; or when it was killed and started again, and has never said them. */
+    /**
+     * Returns whether the satellite must receive a message. Its own messages can reach the ring late: after it has
+     * delivered them without a parent, or after it has restarted. It does not receive those.
+     */
     private boolean isDue(ParentView.Delivery message) {
         return !received.contains(message.number()) && (message.sender() != id || sent.contains(message.number()));
     }
 
-    /** Where the satellite stands in what each incarnation of its parent was told, and where the message is. */
+    /** Describes the positions of the satellite and of a message in the events of each incarnation of the parent. */
     private String describePositions(List<ParentView> parent, long number) {
         StringBuilder text = new StringBuilder();
         for (ParentView view : parent) {
@@ -129,12 +133,12 @@ final class SatelliteView implements GroupListener {
         return text.toString();
     }
 
-    /** It has sent a message. */
+    /** Records that the satellite has sent a message. */
     void noteSent(long number) {
         sent.add(number);
     }
 
-    /** Whether it has heard all that its parent has, and all that it has said. */
+    /** Returns whether the satellite has received all of its parent's messages and all of its own. */
     boolean isUpToDate() {
         ParentView last = currentView;
         List<ParentView> parent = context.parent();

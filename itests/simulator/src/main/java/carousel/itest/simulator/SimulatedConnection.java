@@ -12,11 +12,14 @@ import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.Random;
 
-/** A connection of the simulated world: what is written at one end comes in at the other, in order and a little later. It can break without a word. */
+/**
+ * A simulated TCP connection, which delivers data in order after a short delay. It can fail without notifying either
+ * end.
+ */
 final class SimulatedConnection {
     private static final int MAX_DELAY_NANOS = 2_000_000;
 
-    /** Silence after which the real ones give up. */
+    /** The idle timeout of real satellite connections. */
     static final long SILENCE_NANOS = 5_000_000_000L;
 
     private final VirtualTime time;
@@ -27,9 +30,9 @@ final class SimulatedConnection {
     final End satellite;
 
     /**
-     * A new one.
+     * Creates a connection.
      *
-     * @param parentId makes the address that the satellite sees
+     * @param parentId determines the remote address that the satellite sees
      */
     SimulatedConnection(
             VirtualTime time, Random random, int parentId, SimulatedLoop parentLoop, SimulatedLoop satelliteLoop) {
@@ -43,7 +46,7 @@ final class SimulatedConnection {
         return time.nowNanos() + random.nextInt(MAX_DELAY_NANOS);
     }
 
-    /** From now on nothing comes through, and each end finds out by itself. */
+    /** Drops all further data. Each end detects the failure by its own timeout. */
     void breakSilently() {
         broken = true;
         for (End end : new End[] {parent, satellite}) {
@@ -51,7 +54,7 @@ final class SimulatedConnection {
         }
     }
 
-    /** Whoever was at one end is gone, and its system says so. */
+    /** Closes the connection, as the operating system does when the process at one end exits. */
     void hangUp() {
         parent.arrive(parent::closeNow);
         satellite.arrive(satellite::closeNow);
@@ -61,7 +64,7 @@ final class SimulatedConnection {
         return !broken && parent.isOpen() && satellite.isOpen();
     }
 
-    /** One end, on the loop of whoever has it. */
+    /** One end of the connection, which runs on its owner's event loop. */
     final class End extends EmbeddedChannel {
         private final SimulatedLoop loop;
         private final int peerId;
@@ -70,7 +73,7 @@ final class SimulatedConnection {
         private End(SimulatedLoop loop, int peerId) {
             this.loop = loop;
             this.peerId = peerId;
-            freezeTime(); // the time on the wall has no place here
+            freezeTime(); // the simulation must not depend on real time
         }
 
         boolean isOn(SimulatedLoop other) {
@@ -85,7 +88,7 @@ final class SimulatedConnection {
             Futures.ignore(close());
         }
 
-        /** Does something at this end, behind all that is on its way. */
+        /** Runs a task at this end after all data in flight has arrived. */
         private void arrive(Runnable what) {
             lastArrivalNanos = Math.max(lastArrivalNanos, arrivalNanos());
             loop.at(lastArrivalNanos, () -> {
@@ -95,7 +98,7 @@ final class SimulatedConnection {
             });
         }
 
-        /** The peer has proved itself. */
+        /** Signals that the peer has authenticated. */
         void authenticate() {
             arrive(() -> {
                 pipeline().fireUserEventTriggered(SslHandshakeCompletionEvent.SUCCESS);

@@ -27,19 +27,19 @@ public final class SimulatedNetwork {
     public long maxDelayNanos = 400_000;
     /** The distribution of the network delay. */
     public DelayShape delayShape = DelayShape.UNIFORM;
-    /** Share of datagrams that get lost. */
+    /** The share of datagrams that are lost. */
     public double loss;
-    /** Share of datagrams that arrive once more. */
+    /** The share of datagrams that are duplicated. */
     public double duplication;
     /** How many more copies a duplicated datagram has. */
     public int copies = 1;
-    /** Share of datagrams that are late and may be overtaken. */
+    /** The share of datagrams that are delayed and may be overtaken. */
     public double reordering;
     /** The maximum extra delay of a late datagram. */
     public long reorderNanos = 5_000_000;
-    /** Share of datagrams that arrive with bytes changed. */
+    /** The share of datagrams that are corrupted. */
     public double corruption;
-    /** Whether any byte may be changed; else the header or the length, so that every receiver can tell. */
+    /** Whether any byte may be corrupted. Otherwise only the header or the length is, which every receiver detects. */
     public boolean corruptsAnywhere;
 
     private final VirtualTime time;
@@ -79,7 +79,7 @@ public final class SimulatedNetwork {
         return carried;
     }
 
-    /** Copies that got lost. */
+    /** Returns the number of datagrams that were lost. */
     public long lost() {
         return lost;
     }
@@ -89,12 +89,12 @@ public final class SimulatedNetwork {
         return duplicated;
     }
 
-    /** Copies that were late. */
+    /** Returns the number of datagrams that were delayed for reordering. */
     public long late() {
         return late;
     }
 
-    /** Copies that were changed. */
+    /** Returns the number of datagrams that were corrupted. */
     public long damaged() {
         return damaged;
     }
@@ -121,7 +121,7 @@ public final class SimulatedNetwork {
         paths.heal();
     }
 
-    /** No more faults of any kind. */
+    /** Removes all faults of every kind. */
     public void clearFaults() {
         paths.clear();
         filters.clear();
@@ -131,12 +131,10 @@ public final class SimulatedNetwork {
         corruption = 0;
     }
 
-    /** Adds a filter. */
     public void addFilter(DatagramFilter filter) {
         filters.add(filter);
     }
 
-    /** Removes all filters. */
     public void clearFilters() {
         filters.clear();
     }

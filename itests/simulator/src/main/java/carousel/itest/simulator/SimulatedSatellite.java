@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One life of a satellite, with a member of the group. */
+/** One incarnation of a satellite, with one member of the test group. */
 final class SimulatedSatellite implements SatelliteView.Context {
     private final SimulatedSatellites satellites;
     private final AssembledSatellite satellite;
@@ -31,30 +31,30 @@ final class SimulatedSatellite implements SatelliteView.Context {
         loop.execute(satellite::start);
     }
 
-    /** A parent has connected. */
+    /** Accepts a connection from a parent. */
     void arrived(SimulatedConnection.End end) {
         satellite.accept(end, new ChannelInboundHandlerAdapter());
     }
 
-    /** Sends a message, if it is taken. */
+    /** Sends a message, unless the group rejects it. */
     void send(long number) {
         if (session.offer(ByteBuffer.allocate(Long.BYTES).putLong(0, number))) {
             view.noteSent(number);
         }
     }
 
-    /** Sends a message as soon as it is taken. */
+    /** Sends a message as soon as the group accepts it. */
     void sendWhenPossible(long number) {
         view.noteSent(number);
         Futures.ignore(session.multicast(ByteBuffer.allocate(Long.BYTES).putLong(0, number)));
     }
 
-    /** Its processes say goodbye. */
+    /** Makes the satellite's processes leave the group. */
     void leave() {
         satellite.stop();
     }
 
-    /** 0 without one. */
+    /** Returns the parent's node id, or 0 if there is no parent. */
     int parentId() {
         return satellite.parentId();
     }

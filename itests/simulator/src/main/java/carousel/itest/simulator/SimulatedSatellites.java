@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Satellites around the ring, by the real parts of both ends, on connections that break. They die and come back, are moved by command, and lose their parents by
- * whatever happens to the ring's nodes. All of them, and the nodes, are in one group.
+ * Runs the real satellite and parent code over connections that fail. Satellites crash, restart and are moved by
+ * command. They also lose their parents when the ring's nodes fail. All satellites and nodes join one group.
  */
 public final class SimulatedSatellites {
     static final String CLUSTER = "simulated";
@@ -31,7 +31,7 @@ public final class SimulatedSatellites {
     private static final int MAX_MESSAGE_GAP_MILLIS = 20;
     private static final int LEAVE_NANOS = 50_000_000;
 
-    /** For those that were tried in vain to be tried again, by every parent, and for connections that broke in silence. */
+    /** Long enough for every parent to retry failed connections, and to detect connections that failed silently. */
     private static final int MAX_RECONNECT_MILLIS = 60_000;
 
     private final Simulation simulation;
@@ -46,7 +46,7 @@ public final class SimulatedSatellites {
     private boolean faulty = true;
     private long messages;
 
-    /** What the services of nodes say, by the messages that it rides on. */
+    /** The effects of the services' messages, by the ring message to which they are attached. */
     final Map<CarrierMessage, List<Consumer<ParentMember>>> effects = new HashMap<>();
 
     SimulatedSatellites(Simulation simulation, VirtualTime time, int count, Random random) {
@@ -70,7 +70,7 @@ public final class SimulatedSatellites {
         }
     }
 
-    // ---- what happens
+    // ---- faults
 
     private void scheduleFault() {
         simulation.afterMillis(1L + random.nextInt(MAX_FAULT_GAP_MILLIS), () -> {
@@ -111,7 +111,7 @@ public final class SimulatedSatellites {
                 .forEach(this::breakConnection);
     }
 
-    /** One end is gone: the system closes the connection, or there is none any more. */
+    /** Fails a connection: either the operating system closes it, or it silently drops all data. */
     private void breakConnection(SimulatedConnection connection) {
         if (random.nextBoolean()) {
             connection.hangUp();
@@ -197,7 +197,7 @@ public final class SimulatedSatellites {
         });
     }
 
-    /** What was told on a node, in each of its incarnations. */
+    /** Returns the events that a node received, for each of its incarnations. */
     List<ParentView> views(int nodeId) {
         return views.getOrDefault(nodeId, List.of());
     }
@@ -217,7 +217,7 @@ public final class SimulatedSatellites {
         startAll();
     }
 
-    /** The ring is one again: so must be all satellites with it (L-4), and hear what is said from now on. */
+    /** Checks that all satellites have rejoined the repaired ring (L-4) and receive new messages. */
     public void finish() {
         long noticedNanos = time.nowNanos() + SimulatedConnection.SILENCE_NANOS;
         simulation.runUntil(
@@ -231,7 +231,7 @@ public final class SimulatedSatellites {
 
     private boolean isComplete() {
         NavigableSet<Integer> all = new TreeSet<>(satellites.keySet());
-        all.addAll(parents.keySet()); // some nodes are gone for good
+        all.addAll(parents.keySet()); // some nodes have left permanently
         Map<Integer, Integer> parentsOf = new TreeMap<>();
         satellites.forEach((id, satellite) -> parentsOf.put(id, satellite.parentId()));
         return satellites.values().stream()

@@ -19,25 +19,25 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes, their network and their time; everything follows from the seed. */
+/** The nodes, network and clock of a simulation. The seed determines the whole run. */
 public final class Simulation {
     private static final long NANOS_PER_MILLI = 1_000_000;
-    /** More nodes are not described one by one. */
+    /** A failure report describes at most this many nodes. */
     private static final int MAX_DESCRIBED = 16;
 
-    /** Makes another chance of the seed, so that votes take nothing from {@link #random}. */
+    /** Derives a second generator from the seed, so that the quorum check draws no numbers from {@link #random}. */
     private static final long VOTES = 0x766f746573L;
 
     private static final long VOTE_FILE = 0x66696c65L;
     private static final long SATELLITES = 0x736174L;
 
-    /** Where all chance comes from. */
+    /** The source of all randomness. */
     public final Random random;
     /** The network between the nodes. */
     public final SimulatedNetwork network;
-    /** Checks everything at the moment it happens. */
+    /** Checks each event when it happens. */
     public final Checker checker = new Checker(this::describe);
-    /** What was seen on the wire. */
+    /** Checks the datagrams that the nodes send. */
     public final WireChecker wire = checker.wire();
 
     private final VirtualTime time = new VirtualTime();
@@ -51,7 +51,7 @@ public final class Simulation {
     private @Nullable QuorumCheck votes;
     private @Nullable SimulatedSatellites satellites;
 
-    /** An empty simulation. */
+    /** Creates a simulation without nodes. */
     public Simulation(long seed, TotemFactory factory) {
         this.seed = seed;
         this.factory = factory;
@@ -84,12 +84,12 @@ public final class Simulation {
         return time.activeNode;
     }
 
-    /** From now on nodes that start count votes by a file (V-1). */
+    /** Makes nodes that start from now on run the quorum service with this configuration, and checks V-1. */
     public void countVotes(VoteFile file) {
         votes = new QuorumCheck(this, VoteCounter::real, file, new Random(seed ^ VOTES));
     }
 
-    /** The same, by files of chance and with these counters. */
+    /** Makes nodes that start from now on run these quorum services with random configurations, and checks V-1. */
     public void countVotes(Supplier<VoteCounter> counters) {
         VoteFile file = VoteFile.random(nodes.keySet(), new Random(seed ^ VOTE_FILE));
         votes = new QuorumCheck(this, counters, file, new Random(seed ^ VOTES));
@@ -100,7 +100,7 @@ public final class Simulation {
         return votes;
     }
 
-    /** From now on nodes that start are parents of so many satellites. */
+    /** Adds satellites. Nodes that start from now on act as their parents. */
     public SimulatedSatellites addSatellites(int count) {
         SimulatedSatellites added = new SimulatedSatellites(this, time, count, new Random(seed ^ SATELLITES));
         satellites = added;
@@ -112,12 +112,12 @@ public final class Simulation {
         return satellites;
     }
 
-    /** A loop on the simulation's time, for something that is no node. */
+    /** Returns an event loop that runs on simulated time and belongs to no node. */
     public EventLoop newLoop() {
         return new SimulatedLoop(time);
     }
 
-    /** Something that is no node of the simulation sent this. */
+    /** Records a datagram from a sender outside the simulation. */
     public void observed(int from, ByteBuffer datagram) {
         byte[] copy = new byte[datagram.remaining()];
         datagram.get(datagram.position(), copy);
@@ -144,12 +144,12 @@ public final class Simulation {
         return node;
     }
 
-    /** Also tells this observer what is sent. */
+    /** Adds an observer of all sent datagrams. */
     public void observe(WireObserver observer) {
         observers.add(observer);
     }
 
-    /** Tells this one everything from now on. */
+    /** Passes all further events to this trace. */
     public void trace(Trace observer) {
         trace = observer;
         network.trace(observer);
@@ -182,12 +182,11 @@ public final class Simulation {
         }
     }
 
-    /** Says what is done to the nodes or the network, for logs. */
+    /** Records an action on a node or on the network in the trace. */
     public void note(int node, String what) {
         noted(node, what);
     }
 
-    /** The node with this id. */
     public SimulatedNode node(int id) {
         SimulatedNode node = nodes.get(id);
         if (node == null) {
@@ -196,7 +195,6 @@ public final class Simulation {
         return node;
     }
 
-    /** All nodes. */
     public Collection<SimulatedNode> nodes() {
         return nodes.values();
     }
@@ -211,25 +209,25 @@ public final class Simulation {
         return time.nowNanos();
     }
 
-    /** Things that happened. */
+    /** Returns the number of events that have run. */
     public long events() {
         return time.events();
     }
 
-    /** Does something later. */
+    /** Schedules a task. */
     public void afterMillis(long millis, Runnable task) {
         time.at(time.nowNanos() + millis * NANOS_PER_MILLI, task);
     }
 
-    /** Lets time pass. */
+    /** Advances the simulated time. */
     public void runMillis(long millis) {
         long until = time.nowNanos() + millis * NANOS_PER_MILLI;
         while (time.step(until)) {
-            // everything happens in the steps
+            // the condition of the loop runs the events
         }
     }
 
-    /** Lets time pass until something is so; fails when it takes longer. Returns the milliseconds it took. */
+    /** Runs until a condition holds, and returns the milliseconds that this took. Fails after the timeout. */
     public long runUntil(String what, long timeoutMillis, BooleanSupplier condition) {
         long begin = nowMillis();
         long until = time.nowNanos() + timeoutMillis * NANOS_PER_MILLI;
@@ -252,7 +250,10 @@ public final class Simulation {
         return runUntilSteady("E-23: all running nodes in one ring", timeoutMillis, this::isOneView);
     }
 
-    /** For what does not pass by in a millisecond. */
+    /**
+     * Runs until a condition holds, checking it less often. Use it only for conditions that last at least a
+     * millisecond.
+     */
     private long runUntilSteady(String what, long timeoutMillis, BooleanSupplier condition) {
         long begin = nowMillis();
         while (!condition.getAsBoolean()) {
@@ -303,7 +304,7 @@ public final class Simulation {
         checker.finished();
     }
 
-    /** Everything a failure should tell. */
+    /** Returns a failure message with the details of the simulation's state. */
     public String describe(String what) {
         StringBuilder text = new StringBuilder(what)
                 .append("\nseed ")

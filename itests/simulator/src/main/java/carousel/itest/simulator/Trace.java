@@ -2,39 +2,39 @@ package carousel.itest.simulator;
 
 import carousel.api.totem.ConfigurationChange;
 
-/** Sees everything that happens, for logs and pictures. */
+/** Receives all events of a simulation, to write logs and charts. */
 public interface Trace {
-    /** What becomes of a copy of a datagram on its way. */
+    /** What the network does with one copy of a datagram. */
     enum DatagramOutcome {
-        /** It arrives. */
+        /** The copy arrives normally. */
         ARRIVES,
-        /** It arrives once more. */
+        /** The copy is a duplicate. */
         DUPLICATED,
-        /** It arrives late and may be overtaken. */
+        /** The copy is delayed and may be overtaken. */
         LATE,
-        /** It arrives with bytes changed. */
+        /** The copy is corrupted. */
         DAMAGED,
-        /** It never arrives. */
+        /** The copy is lost. */
         LOST
     }
 
     /**
-     * A copy of a datagram goes from one node to another.
+     * Called for each copy of a datagram from one node to another.
      *
-     * @param datagram never changed; the same array for all copies
-     * @param arrivalNanos when it arrives; the present for one that does not
+     * @param datagram must not be modified; all copies share the array
+     * @param arrivalNanos the arrival time, or the current time if the copy is lost
      */
     void carried(int from, int to, byte[] datagram, long arrivalNanos, DatagramOutcome fate);
 
     /** Called for a packet of the link layer that does not contain a whole Totem datagram, such as a ping. */
     default void linkPacket(int from, int to, int link, String description, DatagramOutcome fate) {}
 
-    /** Something happened at a node, or to all for node 0. */
+    /** Called with the description of an event at a node, or at all nodes if the id is 0. */
     void noted(int node, String what);
 
-    /** A node gets another configuration; {@link #noted} tells of it, too. */
+    /** Called when a node's membership changes. {@link #noted} also reports the change. */
     default void changed(int node, ConfigurationChange change) {}
 
-    /** A node gets a message of an application on another node, or its own. */
+    /** Called when a node delivers an application message, which may be its own. */
     default void delivered(int node, int senderNodeId) {}
 }

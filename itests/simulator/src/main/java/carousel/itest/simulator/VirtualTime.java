@@ -29,7 +29,7 @@ final class VirtualTime {
         return nowNanos;
     }
 
-    /** Events that have happened. */
+    /** Returns the number of events that have run. */
     long events() {
         return run;
     }
@@ -48,7 +48,7 @@ final class VirtualTime {
         int hole = size++;
         while (hole > 0) {
             int parent = (hole - 1) >>> 1;
-            if (times[parent] <= time) { // what is made later comes later
+            if (times[parent] <= time) { // events of the same time run in the order of their creation
                 break;
             }
             move(parent, hole);
@@ -57,7 +57,7 @@ final class VirtualTime {
         set(hole, time, order, task);
     }
 
-    /** Runs the next event if it is not later than that; false when there is none. */
+    /** Runs the next event if it is due by this time. Returns false if there is no such event. */
     boolean step(long untilNanos) {
         if (size == 0 || times[0] > untilNanos) {
             nowNanos = Math.max(nowNanos, untilNanos);

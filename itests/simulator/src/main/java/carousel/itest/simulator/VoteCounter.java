@@ -6,13 +6,13 @@ import carousel.service.quorum.internal.QuorumComponent;
 import java.util.List;
 
 /**
- * What counts votes in a node.
+ * The quorum implementation of one node.
  *
- * @param quorum says whether the node may go on
- * @param services take part in the node's ring; the first has the messages
+ * @param quorum reports whether the node is quorate
+ * @param services take part in the node's ring; the first one handles the messages
  */
 public record VoteCounter(Quorum quorum, List<ClusterService> services) {
-    /** The bundle as it is. */
+    /** Returns the product's own implementation. */
     public static VoteCounter real() {
         QuorumComponent component = new QuorumComponent();
         return new VoteCounter(component, component.services());

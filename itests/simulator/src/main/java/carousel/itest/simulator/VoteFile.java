@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The section {@code quorum} and the votes of the nodelist, as an administrator writes them for all nodes, and writes them anew. */
+/**
+ * The {@code quorum} section and the nodelist's votes in the configuration file that all nodes share. The file changes
+ * during a run.
+ */
 public final class VoteFile {
     private static final int MAX_VOTES = 3;
 
@@ -18,16 +21,18 @@ public final class VoteFile {
     private QuorumConfiguration current;
 
     /**
-     * A file.
+     * Creates a file.
      *
-     * @param administrator has the first text, and each that follows
+     * @param administrator supplies the first configuration and each later one
      */
     public VoteFile(Supplier<QuorumConfiguration> administrator) {
         this.administrator = administrator;
         current = administrator.get();
     }
 
-    /** Files by chance, of what promises that no two parts go on (V-1). */
+    /**
+     * Returns a file with random configurations, all of which guarantee that at most one partition is quorate (V-1).
+     */
     static VoteFile random(Collection<Integer> nodeIds, Random random) {
         return new VoteFile(() -> {
             boolean isUneven = random.nextInt(3) == 0;
@@ -40,7 +45,7 @@ public final class VoteFile {
         });
     }
 
-    /** A section {@code quorum} without the features that let half a cluster go on, but for {@code two_node}. */
+    /** Returns a {@code quorum} section without options that make half a cluster quorate, except {@code two_node}. */
     public static QuorumConfiguration votes(
             SortedMap<Integer, Long> nodeVotes, @Nullable Long expectedVotes, boolean waitForAll, boolean twoNode) {
         return new QuorumConfiguration(

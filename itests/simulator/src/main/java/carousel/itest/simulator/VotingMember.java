@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** The votes as one incarnation of a node counts them. */
+/** Runs the quorum services of one incarnation of a node. */
 final class VotingMember implements ServiceContext {
     private static final int FUNCTION = 0xffff;
 
@@ -45,12 +45,12 @@ final class VotingMember implements ServiceContext {
     private boolean sawOtherConfiguration;
     private boolean synchronised;
     private boolean processing;
-    /** What each member is to do when the next message of this node is delivered there. */
+    /** The effects that each member applies when it delivers this node's next message. */
     private List<Consumer<VotingMember>> unsent = new ArrayList<>();
 
-    /** Messages with deeds that were sent after a synchronisation and have not come back. */
+    /** The number of messages with effects that this node sent after a synchronisation and has not yet delivered. */
     int inFlight;
-    /** Such messages of all members, since the ring was formed. */
+    /** The number of messages with effects that this node has delivered since the ring formed. */
     int received;
 
     VotingMember(int nodeId, EventLoop loop, VoteCounter counter, QuorumConfiguration file) {
@@ -85,7 +85,7 @@ final class VotingMember implements ServiceContext {
         return configuration;
     }
 
-    /** Whether it counts by this file: it has read it, and heard since of nobody's votes by another. */
+    /** Returns whether the node has read this configuration, and has since received no votes based on another one. */
     boolean uses(QuorumConfiguration file) {
         return !sawOtherConfiguration && file.equals(configuration.quorum());
     }
@@ -94,7 +94,7 @@ final class VotingMember implements ServiceContext {
         return counter.quorum().state().quorate();
     }
 
-    /** It reads a file again. */
+    /** Reloads the configuration. */
     void reread(QuorumConfiguration file) {
         sawOtherConfiguration = false;
         ClusterConfiguration before = configuration;
@@ -104,19 +104,19 @@ final class VotingMember implements ServiceContext {
         services.forEach(service -> service.configurationReread(change));
     }
 
-    /** Every member does this, at the same place in the order of messages. */
+    /** Makes every member apply an effect at the same position in the message order. */
     void applyOnAll(Consumer<VotingMember> effect) {
         unsent.add(effect);
     }
 
-    /** What rides on the next message. */
+    /** Removes and returns the effects to attach to the next message. */
     List<Consumer<VotingMember>> takeUnsent() {
         List<Consumer<VotingMember>> taken = unsent;
         unsent = new ArrayList<>();
         return taken;
     }
 
-    /** Whether it has nothing more to say. */
+    /** Returns whether the node has no pending messages. */
     boolean isIdle() {
         return unsent.isEmpty() && inFlight == 0;
     }
@@ -127,7 +127,7 @@ final class VotingMember implements ServiceContext {
         services.forEach(service -> service.syncInit(transitional, members, ring));
     }
 
-    /** Its messages of the synchronisation are ready to be taken. */
+    /** Lets the services queue their synchronisation messages. */
     void process() {
         processing = true;
         for (ClusterService service : services) {

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 
 /**
- * The totem datagrams of a capture: pcap, Ethernet, IPv4, UDP, and for knet its header and fragments. Frames that carry nothing
- * else are passed over.
+ * Reads the Totem datagrams of a pcap file with Ethernet, IPv4 and UDP. It removes knet headers and reassembles knet
+ * fragments. Frames without Totem data are skipped.
  */
 public final class CaptureReader {
     private static final int PCAP_MAGIC = 0xa1b2c3d4;
@@ -75,7 +75,7 @@ public final class CaptureReader {
         return reader;
     }
 
-    /** Frames of the capture. */
+    /** Returns the number of frames in the capture. */
     public int frames() {
         return frames;
     }

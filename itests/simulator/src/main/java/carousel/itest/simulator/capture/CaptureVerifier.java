@@ -11,14 +11,16 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/** Whether datagrams of real daemons come out of the wire classes as they went in. */
+/** Checks that decoding and re-encoding a datagram of a real Corosync daemon gives the same bytes. */
 public final class CaptureVerifier {
     /** Fields that daemons do not set: they may hold anything, and come out as zeros. */
     private static final int UNSET_OF_MCAST = Mcast.NODE_ID_OFFSET;
 
     private CaptureVerifier() {}
 
-    /** What is wrong with a datagram as the end of a sentence, or null: it is well formed and all its fields come back. */
+    /**
+     * Returns the problem with a datagram as a phrase, or null if it is well formed and re-encodes to the same fields.
+     */
     public static @Nullable String problem(byte[] datagram) {
         ByteOrder order = ByteOrder.LITTLE_ENDIAN;
         ByteBuffer buffer = ByteBuffer.wrap(datagram).order(order);
@@ -57,7 +59,7 @@ public final class CaptureVerifier {
                 && hasWholeMessages(datagram, inner, innerLength);
     }
 
-    /** Places without meaning, where a daemon leaves what was in its memory. */
+    /** Returns whether a byte is padding, which a daemon leaves uninitialised. */
     private static boolean isPadding(ByteBuffer datagram, int offset) {
         return switch (Header.type(datagram, 0)) {
             case MCAST -> offset >= UNSET_OF_MCAST && offset < Mcast.GUARANTEE_OFFSET;

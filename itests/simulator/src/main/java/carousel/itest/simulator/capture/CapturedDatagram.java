@@ -29,7 +29,7 @@ public final class CapturedDatagram {
         return destination;
     }
 
-    /** The datagram; the array itself. */
+    /** Returns the datagram's bytes without copying them. */
     public byte[] bytes() {
         return bytes;
     }

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What one node decided, as its datagrams tell: tokens and commit tokens by ring and number, messages by visit, joins by content. */
+/**
+ * Records a node's protocol decisions from the datagrams that it sent: tokens and commit tokens by ring and number,
+ * messages by token visit, and joins by content.
+ */
 final class Decisions {
     private final int nodeId;
     final Map<String, String> tokens = new LinkedHashMap<>();
@@ -44,7 +47,7 @@ final class Decisions {
                 String key = key(datagram);
                 if (tokens.putIfAbsent(key, OrfToken.describe(datagram, 0)) == null) {
                     backlogs.put(key, OrfToken.backlog(datagram, 0));
-                    // a peer that was not there yet or any more has got less
+                    // a peer that joined late or left early received fewer messages
                     messages.put(
                             key,
                             sinceToken.values().stream().reduce(List.of(), (a, b) -> a.size() >= b.size() ? a : b));
@@ -64,11 +67,11 @@ final class Decisions {
                     joins.add(join);
                 }
             }
-            case MERGE_DETECT, HOLD_CANCEL -> {} // their moments depend on what the services want
+            case MERGE_DETECT, HOLD_CANCEL -> {} // their timing depends on the services
         }
     }
 
-    /** Head and, if another node wrote it, content. */
+    /** Describes a message's header, and also its content if another node created it. */
     private String describe(ByteBuffer message, int at, int length) {
         boolean isEncapsulated = Header.encapsulated(message, at) == Header.ENCAPSULATED;
         String head = (isEncapsulated ? "encapsulated " : "") + RingIdField.describe(message, at + Mcast.RING_OFFSET)

@@ -16,12 +16,12 @@ import java.nio.ByteOrder;
 public final class Reencoder {
     private Reencoder() {}
 
-    /** The same datagram, if all its fields were read and written right. */
+    /** Returns a copy of the datagram, which is identical if all fields are read and written correctly. */
     public static byte[] reencode(byte[] datagram) {
         return reencode(datagram, ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** The same for a sender of this byte order. */
+    /** Returns a copy of the datagram in this byte order. */
     public static byte[] reencode(byte[] datagram, ByteOrder order) {
         ByteBuffer from = ByteBuffer.wrap(datagram).order(order);
         ByteBuffer to = ByteBuffer.allocate(datagram.length).order(order);

@@ -21,9 +21,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Puts a member in the place of one daemon of a capture: it gets what that daemon got, at the same moments, and what it sends is
- * compared with what the daemon sent. What the daemon's services wanted to send is the one thing that its protocol did not
- * decide; the length of its send queue is read from the backlog of its tokens (F-2), and the member's queue is filled up to it.
+ * Replaces one daemon of a capture with a Carousel member. The member receives the same datagrams at the same times,
+ * and its output is compared with the daemon's. The only input that the capture lacks is the daemon's send queue. The
+ * replay derives its length from the backlog field of the daemon's tokens (F-2), and fills the member's queue to match.
  */
 final class Replay {
     private static final int SERVICES = 4;
@@ -52,13 +52,13 @@ final class Replay {
     private int tokensCompared;
     private int messagesCompared;
     private int retransmissionsCompared;
-    /** Whether a filter kept all messages from the daemon: they are in the capture all the same. */
+    /** Whether a firewall rule kept all messages from the daemon, although the capture contains them. */
     private final boolean losesMessages;
 
     private final Set<String> messagesSeen = new HashSet<>();
     final List<String> tokensMissing = new ArrayList<>();
 
-    /** Replays a capture up to a moment: until then the daemon ran, and what it got is all in the capture. */
+    /** Prepares a replay up to a time until which the daemon ran and the capture contains all its input. */
     Replay(CaptureReader reader, TotemSettings settings, double untilSeconds, boolean losesMessages) {
         this.losesMessages = losesMessages;
         capture = reader.captured().stream()
@@ -74,7 +74,7 @@ final class Replay {
         return address & 0xff;
     }
 
-    /** The member starts alone, as the daemon did before the capture or in it, and sends so many messages to itself. */
+    /** Starts the member alone, as the daemon started, and makes it send this many messages to itself. */
     Replay startAlone(double atSeconds, int messages) {
         long nanos = nanos(atSeconds);
         long begin = clock.nanoTime() + Math.max(0, -nanos);
@@ -90,7 +90,7 @@ final class Replay {
         return this;
     }
 
-    /** The daemon was in ring 1.d of three when the capture began, with so many messages delivered. */
+    /** Starts the member in the three-node ring with the id 1.d, after this many delivered messages. */
     Replay startInRingOfThree(int messages) {
         Map<Integer, ReplayedNode> members = new TreeMap<>();
         for (int id = 1; id <= 3; id++) {
@@ -186,7 +186,7 @@ final class Replay {
             return;
         }
         if (isUdpu()) {
-            Header.target(datagram, 0, 0); // holds anything
+            Header.target(datagram, 0, 0); // the content does not matter
         }
         if (Header.type(datagram, 0) == MessageType.ORF_TOKEN) {
             fillQueue(datagram);

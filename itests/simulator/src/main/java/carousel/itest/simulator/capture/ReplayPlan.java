@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which daemon of a capture a member can replace, and what has to be known about it; a line of {@code replays.txt}, where the words
- * are explained.
+ * Describes which daemon of a capture a member replaces, and that daemon's initial state. Each plan is one line of
+ * {@code replays.txt}, which also explains the syntax.
  */
 public final class ReplayPlan {
-    /** The file beside captures; without it the project's own list counts, by the names of the captures. */
+    /** The file next to the captures. If it is missing, the built-in plans are matched by capture name. */
     public static final String FILE_NAME = "replays.txt";
 
     private static final Set<String> KEYS =
@@ -40,7 +40,7 @@ public final class ReplayPlan {
             }
             values.put(pair[0], pair[1]);
         }
-        settings(); // all that is needed is there, and numbers are numbers
+        settings(); // check that all required values are present and valid
         if (!Set.of("alone", "three").contains(text("start"))) {
             throw new IllegalArgumentException("start must be alone or three, not \"" + text("start") + "\"");
         }
@@ -52,9 +52,9 @@ public final class ReplayPlan {
     }
 
     /**
-     * The plans for the captures of a folder.
+     * Returns the plans for the captures in a directory.
      *
-     * @throws IOException when there is a list that cannot be read or makes no sense; the message names the line
+     * @throws IOException if the file of plans is unreadable or invalid; the message names the line
      */
     public static List<ReplayPlan> of(Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
@@ -87,21 +87,17 @@ public final class ReplayPlan {
         return plans;
     }
 
-    /** The name of the capture, without its ending. */
+    /** Returns the capture's file name without its extension. */
     public String capture() {
         return capture;
     }
 
-    /** The place that is taken, in words. */
+    /** Describes the node that the member replaces. */
     public String describeNode() {
         return "node " + text("node");
     }
 
-    /**
-     * Replays it.
-     *
-     * @return what the member did otherwise than the daemon; empty when nothing
-     */
+    /** Replays the capture, and returns the differences between the member and the daemon. */
     public Replayed replay(CaptureReader reader) {
         Replay replay =
                 new Replay(reader, settings(), number("until"), text("filter").equals("messages"));
@@ -120,10 +116,10 @@ public final class ReplayPlan {
     }
 
     /**
-     * What came of it.
+     * The result of a replay.
      *
-     * @param differences what the member did otherwise
-     * @param compared how much was compared
+     * @param differences where the member behaved differently from the daemon
+     * @param compared describes how much was compared
      */
     public record Replayed(List<String> differences, String compared) {}
 

@@ -14,9 +14,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.BiConsumer;
 
-/** A member in the place of a real daemon. What it sends goes to itself and to whoever watches. */
+/** A member that replaces a real daemon. Its datagrams go to itself and to an observer. */
 final class ReplayedNode implements TotemListener, TotemNetwork, RingStore {
-    /** Of {@link #sent} when the datagram is for everybody. */
+    /** The target that {@link #sent} receives for a broadcast. */
     static final int ALL = 0;
 
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -40,7 +40,7 @@ final class ReplayedNode implements TotemListener, TotemNetwork, RingStore {
         totem = new TotemComponent().open(settings, loop, this, this, this);
     }
 
-    /** Puts a message into the send queue that fills a packet alone. */
+    /** Queues a message that fills a whole packet. */
     void queueMessage() {
         if (!totem.multicast(MessageGroup.EXECUTIVE, ByteBuffer.allocate(messageBytes), EMPTY)) {
             throw new IllegalStateException("the queue is full");

@@ -1,4 +1,4 @@
-/** Reads captures of real daemons, and what the wire classes make of them. */
+/** Reads packet captures of real Corosync daemons, and checks the wire format and the protocol against them. */
 @NullMarked
 package carousel.itest.simulator.capture;
 

@@ -23,9 +23,9 @@ public final class Checker {
     private boolean contentsIntact = true;
 
     /**
-     * A checker.
+     * Creates a checker.
      *
-     * @param describe adds to a violation what helps to understand it
+     * @param describe adds diagnostic details to the message of a violation
      */
     public Checker(UnaryOperator<String> describe) {
         violations = new ViolationFactory(describe);
@@ -34,7 +34,7 @@ public final class Checker {
         views = new ViewChecker(violations);
     }
 
-    /** What was seen on the wire. */
+    /** Returns the checker of the datagrams. */
     public WireChecker wire() {
         return wire;
     }
@@ -44,17 +44,17 @@ public final class Checker {
         return logs;
     }
 
-    /** Regular configurations of all nodes. */
+    /** Returns the number of rings installed, summed over all nodes. */
     public long viewChanges() {
         return views.changes();
     }
 
-    /** Messages of applications that members took. */
+    /** Returns the number of application messages that members accepted for sending. */
     public long messagesAccepted() {
         return logs.stream().mapToLong(log -> log.application.accepted()).sum();
     }
 
-    /** Some datagrams arrive changed, and nothing tells: from now on only E-25 can be asked for. */
+    /** Notes that datagrams may be corrupted undetectably. From then on, only E-25 (no member crashes) is checked. */
     public void assumeCorruption() {
         contentsIntact = false;
     }
@@ -64,7 +64,7 @@ public final class Checker {
         return contentsIntact;
     }
 
-    /** E-24: whether all faults and their consequences are over. */
+    /** Sets whether all faults and their effects are over, so that the membership must not change (E-24). */
     public void stable(boolean isStable) {
         views.stable(isStable);
     }
@@ -94,7 +94,7 @@ public final class Checker {
         }
     }
 
-    /** A member took a message of its owner; returns its number. */
+    /** Records that a member accepted a message for sending, and returns the message's number. */
     public int accepted(NodeLog log, Stream stream, int bytes) {
         SentMessages sent = log.sent(stream);
         sent.accept(bytes, log.installed, log.next);
@@ -107,7 +107,7 @@ public final class Checker {
         return log.sent(stream).accepted();
     }
 
-    /** Something delivered is not what was sent. */
+    /** Reports that a delivered message differs from the one that was sent. */
     public void damaged(NodeLog log, String what) {
         if (contentsIntact) {
             throw violations.violation("E-1: {} got {}", log, what);
@@ -128,7 +128,7 @@ public final class Checker {
         order.barrier(log, sender, of, service);
     }
 
-    /** A node has synchronised so many services. */
+    /** Records that a node has synchronised this many services. */
     public void synchronised(NodeLog log, int services) {
         if (contentsIntact) {
             order.synchronised(log, services);
@@ -148,7 +148,7 @@ public final class Checker {
         }
     }
 
-    /** Everything has come to rest, and whoever runs is in one ring: nothing may be missing. */
+    /** Checks that no delivery is missing. Call it when all running nodes are in one idle ring. */
     public void finished() {
         for (NodeLog log : logs) {
             if (log.survived && contentsIntact) {
@@ -157,7 +157,7 @@ public final class Checker {
         }
     }
 
-    /** E-25 and the like: a member stopped by itself. */
+    /** Returns the violation for a member that stopped because of an internal failure (E-25). */
     public Violation failed(NodeLog log, Throwable cause) {
         Violation violation = violations.violation("E-25: {} stopped: {}", log, cause);
         violation.initCause(cause);

@@ -5,11 +5,11 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One incarnation of a node: what it was told and where it stands in the order. */
+/** Records the events of one incarnation of a node, and its position in the message order. */
 public final class NodeLog {
-    /** The node. */
+    /** The node id. */
     public final int node;
-    /** How often it had been started before. */
+    /** The number of times that the node was started before this incarnation. */
     public final int incarnation;
 
     final int maxMessages;
@@ -28,9 +28,9 @@ public final class NodeLog {
     /** The transitional configuration, until the regular one follows. */
     @Nullable
     ConfigurationChange transitional;
-    /** The place of the next message to be delivered in the installed ring. */
+    /** The position of the next message to deliver in the installed ring. */
     int next;
-    /** Behind the last message delivered that nobody may miss. */
+    /** The position after the last delivered message that every member must deliver. */
     int nextUncut;
     /** {@link #nextUncut} at the transitional configuration. */
     int positionBefore;
@@ -38,9 +38,9 @@ public final class NodeLog {
     long messagesAfter;
     long packetsAtInstallation;
     long packetsAtTransitional;
-    /** Senders whose message this node may have begun to hear in the middle. */
+    /** The senders of which this node may have missed the first fragments of a message. */
     final Set<Integer> partlyReceived = new HashSet<>();
-    /** Own messages delivered. */
+    /** The number of its own messages that the node has delivered. */
     int ownDelivered;
 
     boolean synchronised;
@@ -50,11 +50,11 @@ public final class NodeLog {
     int sentThisVisit;
     /** {@link RingRecord#sent} when this node sent the token last. */
     long ringSentAtToken;
-    /** Whether it has had the token of its committed ring. */
+    /** Whether the node has received the token of its committed ring. */
     boolean hasVisited;
     /** aru of the token as it was received at the last visit. */
     int previousAru;
-    /** Up to here it may have given back its memory. */
+    /** The sequence number up to which the node may have discarded its copies of messages. */
     int released;
 
     private long views;

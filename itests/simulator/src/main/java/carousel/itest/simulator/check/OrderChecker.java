@@ -5,9 +5,9 @@ import carousel.api.totem.RingId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks each delivery against the order on the wire: E-1 (nothing twice, nothing that was not sent), E-2, E-3, E-5, E-9 and
- * E-18. The messages of a ring have one order; each node must deliver them one after the other from the first on, up to its
- * transitional configuration, and a part of the rest in the same order behind it. As a node's rings ascend, any two nodes then
+ * Checks each delivery against the order on the wire: E-1 (no duplicates and no invented messages), E-2, E-3, E-5, E-9
+ * and E-18. The messages of a ring have one order. Each node must deliver them without gaps up to its transitional
+ * configuration, and may deliver a subset of the rest in the same order. Each node's ring ids ascend, so any two nodes
  * deliver any two messages in the same order.
  */
 final class OrderChecker {
@@ -61,13 +61,16 @@ final class OrderChecker {
         }
     }
 
-    /** Behind the transitional configuration there may be gaps; before it only a message heard from its middle on is missed. */
+    /**
+     * Returns whether a node may skip a message. Gaps are allowed after the transitional configuration. Before it, a
+     * node may skip only a message whose first fragments it missed.
+     */
     private static boolean maySkip(NodeLog log, RingRecord ring, int position) {
         return log.transitional != null
                 || (ring.isCut(position) && log.partlyReceived.contains(ring.sender(position).node));
     }
 
-    /** E-2 and E-6: own messages come back one after the other. */
+    /** Checks that a node delivers its own messages in order and without gaps (E-2, E-6). */
     private void own(NodeLog log, int sender, int incarnation, int number) {
         if (sender == log.node && incarnation == log.incarnation && number != log.ownDelivered++) {
             throw violations.violation(
@@ -78,7 +81,7 @@ final class OrderChecker {
         }
     }
 
-    /** Says what is wrong with a delivery. */
+    /** Returns a violation that explains why a delivery is out of order. */
     private Violation misplaced(
             NodeLog log,
             RingRecord ring,
@@ -122,7 +125,7 @@ final class OrderChecker {
         }
     }
 
-    /** E-18: at the same place on all members, and with the barriers of all of them. */
+    /** Checks that all members finish synchronising at the same position, after the barriers of all members (E-18). */
     void synchronised(NodeLog log, int services) {
         RingRecord ring = log.installed;
         if (ring == null || log.synchronised) {
@@ -147,7 +150,7 @@ final class OrderChecker {
         log.synchronised = true;
     }
 
-    /** When nothing is under way any more: E-6, and everybody has everything of the running ring. */
+    /** Checks, when no message is in flight, that the node has delivered all messages of the current ring (E-6). */
     void finished(NodeLog log) {
         SentMessages own = log.application;
         violations.require(

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What was seen of one ring: its packets by sequence number, the messages that they complete in their order, its tokens, and
- * who installed it coming from where. The order is the one on the wire, so it does not depend on what any node believes.
+ * Records one ring: its packets by sequence number, the messages that they complete, its tokens, and the nodes that
+ * installed it with their previous rings. The order is taken from the wire, so it does not depend on any node's state.
  */
 final class RingRecord {
-    /** Answers of {@link #notePacket} and {@link #noteToken}. */
+    /** The results of {@link #notePacket} and {@link #noteToken}. */
     enum Seen {
         NEW,
         COPY,
@@ -23,21 +23,21 @@ final class RingRecord {
     }
 
     final RingId id;
-    /** As the commit token names them. */
+    /** The members that the commit token lists. */
     final List<Integer> members;
-    /** Everybody who installed it. */
+    /** The transitions of all nodes that installed this ring. */
     final List<RingTransition> installers = new ArrayList<>();
-    /** The first who came from each ring. */
+    /** The first transition from each previous ring. */
     final Map<RingRecord, RingTransition> firstFrom = new HashMap<>();
-    /** Senders of which a message began in this ring: what they send from then on is missed by nobody. */
+    /** The senders that began a message in this ring. No member may miss their later messages. */
     final Set<NodeLog> clean = new HashSet<>();
-    /** Where the synchronisation was complete (E-18), -1 before. */
+    /** The position at which the synchronisation completed (E-18), or -1 until then. */
     int synchronisedAt = -1;
-    /** Messages sent, those sent again included. */
+    /** The number of packets sent, including retransmissions. */
     long sent;
     /** aru of the last token. */
     int aru;
-    /** Up to here members may have given back their memory (T-4). */
+    /** The sequence number up to which members may have discarded their copies of messages (T-4). */
     int released;
 
     /** aru of the first token, before the first message. */
@@ -112,7 +112,10 @@ final class RingRecord {
         return Seen.NEW;
     }
 
-    /** A packet completes a message; {@code cut} if who joined on the way may miss it. Returns its place. */
+    /**
+     * Records a message that a packet completes, and returns its position. If {@code cut} is set, members that joined
+     * after its first fragment may miss it.
+     */
     int addMessage(NodeLog sender, Stream stream, int number, boolean cut) {
         if (messages == numbers.length) {
             senders = Arrays.copyOf(senders, 2 * messages);

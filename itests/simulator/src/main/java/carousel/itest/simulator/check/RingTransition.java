@@ -4,15 +4,15 @@ import carousel.api.totem.ConfigurationChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node came from one ring to the next.
+ * Describes how a node moved from one ring to the next.
  *
  * @param log the node
- * @param from the ring it had installed before, null for its first
- * @param transitional the transitional configuration on the way
- * @param positionBefore the last message before that configuration which nobody may miss, and one
- * @param packetsBefore packets delivered before it
- * @param packetsAfter packets delivered behind it
- * @param messagesAfter which messages these completed, as a checksum of their places
+ * @param from the node's previous ring, or null if this is its first
+ * @param transitional the transitional configuration between the two rings
+ * @param positionBefore the position after the last message that every member must deliver before that configuration
+ * @param packetsBefore the number of packets delivered before that configuration
+ * @param packetsAfter the number of packets delivered after it
+ * @param messagesAfter a checksum of the positions of the messages that those packets completed
  */
 record RingTransition(
         NodeLog log,

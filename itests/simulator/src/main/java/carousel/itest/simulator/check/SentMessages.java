@@ -3,7 +3,7 @@ package carousel.itest.simulator.check;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The messages of one stream of one incarnation, by number: when they were taken, and where they went on the wire. */
+/** Records the messages of one stream of one incarnation: when each was accepted, and its position in the order. */
 final class SentMessages {
     private int accepted;
     private int onWire;
@@ -14,7 +14,7 @@ final class SentMessages {
     private @Nullable RingRecord[] rings = new @Nullable RingRecord[16];
     private int[] positions = new int[16];
 
-    /** Takes the next message; it comes behind everything before {@code place} of that ring (E-4). */
+    /** Records an accepted message. It must be ordered after all messages before {@code place} in that ring (E-4). */
     void accept(int length, @Nullable RingRecord ring, int position) {
         if (accepted == bytes.length) {
             bytes = Arrays.copyOf(bytes, 2 * accepted);
@@ -30,7 +30,7 @@ final class SentMessages {
         accepted++;
     }
 
-    /** The next message was completed by a packet: this is its place in the order. Returns its number. */
+    /** Records the position of the next message when a packet completes it, and returns the message's number. */
     int complete(RingRecord ring, int position) {
         int number = onWire++;
         rings[number] = ring;
@@ -39,17 +39,17 @@ final class SentMessages {
         return number;
     }
 
-    /** Messages taken. */
+    /** Returns the number of accepted messages. */
     int accepted() {
         return accepted;
     }
 
-    /** Messages that were sent whole. */
+    /** Returns the number of messages that were sent completely. */
     int onWire() {
         return onWire;
     }
 
-    /** Bytes taken and not sent. */
+    /** Returns the number of bytes that were accepted but not yet sent. */
     long waitingBytes() {
         return waitingBytes;
     }
@@ -63,7 +63,7 @@ final class SentMessages {
         return causes[number];
     }
 
-    /** The ring it was sent in, null while it was not. */
+    /** Returns the ring in which a message was sent, or null if it has not been sent. */
     @Nullable
     RingRecord ring(int number) {
         return rings[number];

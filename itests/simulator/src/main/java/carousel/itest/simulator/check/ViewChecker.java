@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks each change of membership: E-7, E-8, E-10 to E-15 and E-24. */
 final class ViewChecker {
     private final ViolationFactory violations;
-    /** The sequence of each node's last ring, over its restarts. */
+    /** The sequence number of each node's last ring, kept across restarts. */
     private final Map<Integer, Long> lastSequences = new HashMap<>();
 
     private long changes;
@@ -20,7 +20,7 @@ final class ViewChecker {
         this.violations = violations;
     }
 
-    /** Regular configurations of all nodes. */
+    /** Returns the number of rings installed, summed over all nodes. */
     long changes() {
         return changes;
     }
@@ -30,7 +30,7 @@ final class ViewChecker {
         stable = isStable;
     }
 
-    /** The numbers of its rings begin anew. */
+    /** Notes that a node has lost its stored ring sequence number, so that its numbers restart. */
     void storeLost(int node) {
         lastSequences.remove(node);
     }
@@ -129,7 +129,9 @@ final class ViewChecker {
         }
     }
 
-    /** E-7, E-8 and E-15: who came from the same ring came the same way, and knows of each other. */
+    /**
+     * Checks that nodes from the same previous ring delivered the same messages and list each other (E-7, E-8, E-15).
+     */
     private void transition(RingRecord ring, RingTransition transition) {
         for (RingTransition other : ring.installers) {
             boolean together = transition.from() != null && transition.from() == other.from();

@@ -4,7 +4,6 @@ package carousel.itest.simulator.check;
 public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1;
 
-    /** A violation. */
     public Violation(String message) {
         super(message);
     }

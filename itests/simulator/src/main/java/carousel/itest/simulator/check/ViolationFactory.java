@@ -4,7 +4,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.helpers.MessageFormatter;
 
-/** Makes violations that tell everything. */
+/** Creates violations that include the simulation's diagnostic details. */
 final class ViolationFactory {
     private final UnaryOperator<String> describe;
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Remembers the last things that happened, for a {@link SequenceChart}. Long runs of idle tokens become one row. */
 final class ChartRecorder implements Trace {
     private static final int MAX_ROWS = 90;
-    /** Idle tokens in a row that are shown. */
+    /** The number of consecutive idle tokens that get their own rows. */
     private static final int IDLE_SHOWN = 3;
 
     private final Simulation simulation;

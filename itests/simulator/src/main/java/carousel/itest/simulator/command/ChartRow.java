@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What stands in one row of a sequence chart: a datagram with its copies, or something that happened at a node or to all. */
+/** One row of a sequence chart: a datagram with its copies, or an event at one node or at all nodes. */
 final class ChartRow {
     /**
      * A copy of the datagram.
@@ -21,9 +21,9 @@ final class ChartRow {
     final int node;
 
     final String text;
-    /** Of the datagram, null for anything else. */
+    /** The datagram's type, or null if the row is not a datagram. */
     final @Nullable MessageType type;
-    /** Whether the datagram is a token that gives out no number and asks for nothing. */
+    /** Whether the datagram is a token that assigns no sequence number and requests no retransmission. */
     final boolean idleToken;
 
     final boolean encapsulated;

@@ -15,7 +15,7 @@ import java.util.Collection;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 
-/** Datagrams of a ring in the words of a story. */
+/** Describes Totem datagrams in plain words for {@link StoryWriter}. */
 final class DatagramDescriptions {
     private DatagramDescriptions() {}
 
@@ -37,7 +37,7 @@ final class DatagramDescriptions {
                 : ring + ", entries of " + ids(token, CommitToken.ADDR_OFFSET, CommitToken.membIndex(token, 0));
     }
 
-    /** What is special about a token of a ring; empty when nothing is. */
+    /** Describes what is notable about a token. Returns an empty string for an ordinary token. */
     static String token(ByteBuffer token, boolean isRepeated) {
         StringJoiner text = new StringJoiner(", ");
         if (isRepeated) {

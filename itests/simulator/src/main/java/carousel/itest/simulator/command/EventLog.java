@@ -9,8 +9,8 @@ import java.nio.ByteOrder;
 import java.util.Locale;
 
 /**
- * Writes what happens, a line each: the time in seconds, then a fault ({@code *}), what a node was told ({@code =}), or a
- * datagram with its sender, its receivers and what becomes of each copy.
+ * Writes one line per event: the time in seconds, followed by a fault ({@code *}), an event at a node ({@code =}), or a
+ * datagram with its sender, its receivers and the outcome of each copy.
  */
 final class EventLog implements Trace {
     private final PrintWriter out;

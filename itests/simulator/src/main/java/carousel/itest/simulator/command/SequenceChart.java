@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message-sequence picture as SVG: a line down for each node, an arrow for each copy of a datagram. Down is later; moments
- * close to each other are drawn apart so that each row can be read.
+ * Draws a message sequence chart as SVG, with a vertical line for each node and an arrow for each copy of a datagram.
+ * Time runs downwards. Events that are close in time are spread out so that each row is readable.
  */
 final class SequenceChart {
     private static final int LEFT = 96;
@@ -39,7 +39,7 @@ final class SequenceChart {
         laneWidth = nodes.size() <= 3 ? 250 : nodes.size() <= 5 ? 190 : 150;
     }
 
-    /** Draws it. */
+    /** Returns the chart as an SVG document. */
     static String draw(String title, List<Integer> nodes, List<ChartRow> rows) {
         return new SequenceChart(nodes, rows).draw(title);
     }
@@ -74,7 +74,10 @@ final class SequenceChart {
         return svg.append("</svg>\n").toString();
     }
 
-    /** Gives each moment its height: sendings at least a row apart, the rest in the proportion of time as far as there is room. */
+    /**
+     * Computes the vertical position of each time. Sends are at least one row apart; other times are placed
+     * proportionally.
+     */
     private double[] placeRows() {
         TreeSet<Long> moments = new TreeSet<>();
         Map<Long, Integer> rowsAt = new HashMap<>();
@@ -233,7 +236,7 @@ final class SequenceChart {
         return nodes.indexOf(node);
     }
 
-    /** The lanes for the rows: all nodes if they are few, else those that something happens to. */
+    /** Returns the nodes to draw: all of them if there are few, otherwise only those with events. */
     static List<Integer> lanes(List<Integer> all, List<ChartRow> rows, int maxLanes) {
         if (all.size() <= maxLanes) {
             return all;
@@ -248,7 +251,6 @@ final class SequenceChart {
         return busy;
     }
 
-    /** The colours. */
     private enum LineColour {
         TOKEN("#6a7f99"),
         MESSAGE("#1d7f4e"),

@@ -18,20 +18,20 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes a log for readers who learn the protocol: what the scenario does and tells, what each node says in which state, and what it
- * gets. What happens all the time is only counted: the token that goes round, joins and searches that are repeated, and the messages of
- * a synchronisation.
+ * Writes a log for readers who are learning the protocol: the scenario's actions and notes, and what each node sends
+ * and receives in which state. Routine traffic is only counted: token rotations, repeated joins and merge probes, and
+ * synchronisation messages.
  */
 final class StoryWriter implements Trace {
     private static final int LINE_LENGTH = 100;
-    /** So many hops are worth a word. */
+    /** The smallest number of routine token hops that the story mentions. */
     private static final int MANY_HOPS = 10;
 
     private final PrintWriter out;
     private final Simulation simulation;
     private final long endNanos;
 
-    /** What each node said last, by type of datagram, since something was done. */
+    /** The description of each node's last datagram of each type since the last action. */
     private final Map<String, String> lastDescriptions = new HashMap<>();
 
     private final Set<String> sentMessages = new HashSet<>();
@@ -49,10 +49,10 @@ final class StoryWriter implements Trace {
     private boolean isAfterParagraph;
 
     /**
-     * Makes a story without a word.
+     * Creates a writer.
      *
-     * @param hasNarration whether the scenario tells something; then the story begins with that
-     * @param endMillis when it ends: what is done behind the scenario, to check it, is no part of the story
+     * @param hasNarration whether the scenario has notes; the story then begins with the first note
+     * @param endMillis the end of the scenario; the final checks after it are left out of the story
      */
     StoryWriter(PrintWriter out, Simulation simulation, boolean hasNarration, long endMillis) {
         this.out = out;
@@ -82,7 +82,7 @@ final class StoryWriter implements Trace {
         flush();
         if (node != 0) {
             if (!what.equals("synchronised")) {
-                return; // of rings, changed() tells
+                return; // changed() reports new rings
             }
             line(node, "services are synchronised");
         } else if (what.startsWith("tell ")) {
@@ -129,7 +129,7 @@ final class StoryWriter implements Trace {
         lost.setLength(0);
     }
 
-    /** Says what a datagram is; empty for one that is only counted. */
+    /** Describes a datagram. Returns an empty string for one that is only counted. */
     private String describe(ByteBuffer sent) {
         return switch (Header.type(sent, 0)) {
             case ORF_TOKEN -> token(sent);

@@ -9,7 +9,7 @@ import java.util.function.LongFunction;
 
 /** Runs many seeds on several threads. */
 final class SwarmRun {
-    /** More violations are counted only. */
+    /** Violations beyond this number are counted but not reported. */
     private static final int MAX_REPORTED = 10;
 
     private static final long PROGRESS_NANOS = 500_000_000;

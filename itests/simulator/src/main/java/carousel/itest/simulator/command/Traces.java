@@ -14,7 +14,7 @@ final class Traces implements Trace {
         traces.add(trace);
     }
 
-    /** A simulation without traces is faster. */
+    /** Attaches the traces, if there are any. A simulation without a trace runs faster. */
     void attachTo(Simulation simulation) {
         if (!traces.isEmpty()) {
             simulation.trace(this);

@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Puts captures of real daemons through the wire classes. */
+/** Checks the wire format and the protocol against captures of real Corosync daemons. */
 @Command(
         name = "carousel verify totem",
         description = {
@@ -51,7 +51,7 @@ public final class VerifyTotemCommand implements Callable<Integer> {
 
     private VerifyTotemCommand() {}
 
-    /** Verifies; the process ends with the result. */
+    /** Runs the checks and exits with their status. */
     public static void main(String[] arguments) {
         System.exit(run(arguments));
     }
@@ -137,7 +137,7 @@ public final class VerifyTotemCommand implements Callable<Integer> {
                     + " datagrams failed, the first: " + first);
         }
         if (failed > failedBefore) {
-            return; // what it says is not to be trusted
+            return; // the capture is damaged, so a replay would be meaningless
         }
         String name = String.valueOf(capture.getFileName()).replace(SUFFIX, "");
         for (ReplayPlan plan : plans) {
@@ -147,7 +147,7 @@ public final class VerifyTotemCommand implements Callable<Integer> {
         }
     }
 
-    /** A place in which the member did anything else counts as one failure. */
+    /** Replays one plan. Any difference between the member and the daemon counts as one failure. */
     private void replay(ReplayPlan plan, CaptureReader reader) {
         List<String> differences;
         try {

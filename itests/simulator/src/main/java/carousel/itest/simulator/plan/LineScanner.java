@@ -33,7 +33,7 @@ final class LineScanner {
         return words.get(next++);
     }
 
-    /** All that is left, at least a word. */
+    /** Returns the rest of the line, which must contain at least one word. */
     String rest() throws PlanFormatException {
         StringJoiner text = new StringJoiner(" ");
         text.add(word("a word"));

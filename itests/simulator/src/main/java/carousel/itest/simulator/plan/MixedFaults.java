@@ -20,7 +20,7 @@ final class MixedFaults {
 
     private final Random random;
     private final List<Integer> nodes;
-    /** Whether disks may be lost: then ring ids may come again, which some properties except. */
+    /** Whether nodes may lose their disks. Ring ids can then repeat, which some checks must allow for. */
     private final boolean losesDisks;
 
     private final boolean hasLinkLayer;

@@ -1,10 +1,10 @@
 package carousel.itest.simulator.plan;
 
-/** A scenario file says something that cannot be understood. */
+/** Reports an error in a scenario file. */
 public final class PlanFormatException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** What is wrong, where the line does not matter. */
+    /** Creates an exception for an error that has no line number. */
     public PlanFormatException(String message) {
         super(message);
     }

@@ -1,15 +1,15 @@
 package carousel.itest.simulator.plan;
 
 /**
- * When something is done. Between two bounds the moment is chosen by chance.
+ * Schedules an action at a random time between two bounds.
  *
- * @param fromMillis not before this
- * @param toMillis not after this
- * @param everyMinMillis 0, or it is done again and again, at least so long after the last time, until {@code toMillis}
- * @param everyMaxMillis and at most so long
+ * @param fromMillis the earliest time
+ * @param toMillis the latest time
+ * @param everyMinMillis the shortest interval at which the action repeats until {@code toMillis}, or 0 to run it once
+ * @param everyMaxMillis the longest interval
  */
 public record Step(long fromMillis, long toMillis, long everyMinMillis, long everyMaxMillis, Action action) {
-    /** Something at one moment. */
+    /** Returns a step that runs once, at a fixed time. */
     public static Step at(long millis, Action action) {
         return new Step(millis, millis, 0, 0, action);
     }
