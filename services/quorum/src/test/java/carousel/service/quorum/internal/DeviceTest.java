@@ -215,7 +215,7 @@ class DeviceTest {
         assertEquals("1-", cluster.quorate().substring(0, 2));
     }
 
-    /** Killed, or it hangs: it stays registered, and each ring would wait for it in vain. */
+    /** A killed or hung device stays registered, so each new ring would wait for it until the timeout. */
     @Test
     void deadDeviceDoesNotDelaySynchronisation() {
         registerAndPoll(1);
