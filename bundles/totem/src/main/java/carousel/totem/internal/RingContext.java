@@ -133,7 +133,8 @@ public final class RingContext {
         timer.start(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
-    void guard(Runnable task) {
+    /** Runs a task unless the member has stopped. If the task throws, the member stops. */
+    public void guard(Runnable task) {
         if (!running) {
             return;
         }

@@ -240,7 +240,8 @@ public final class RingMember implements Totem {
     public void leave(Runnable done) {
         whenLeft = done;
         context.isLeaving = true;
-        if (!context.running || !states.is(RingState.OPERATIONAL) || sendQueues.isEmpty()) {
+        boolean isDone = sendQueues.isEmpty() && !tokenPassing.isOwnDeliveryPending();
+        if (!context.running || !states.is(RingState.OPERATIONAL) || isDone) {
             finishLeaving();
         } else {
             context.start(leaveTimer, context.settings.tokenMillis());

@@ -23,7 +23,7 @@ final class ParkedVisit {
 
     private final LoopTimer endTimer;
     private final LoopTimer confirmationTimer;
-    private final LoopTimer sendTimer;
+    private final DeferredTask sendTask;
 
     private boolean isActive;
     private boolean isUrgent;
@@ -39,7 +39,11 @@ final class ParkedVisit {
     ParkedVisit(RingContext context, Runnable send, Runnable release) {
         endTimer = context.newTimer(release);
         confirmationTimer = context.newTimer(release);
-        sendTimer = context.newTimer(send);
+        sendTask = new DeferredTask(context, () -> {
+            if (isActive) {
+                send.run();
+            }
+        });
     }
 
     /** Parks the token for at most {@code nanos}. Sending does not extend that time. */
@@ -62,7 +66,6 @@ final class ParkedVisit {
             isActive = false;
             endTimer.cancel();
             confirmationTimer.cancel();
-            sendTimer.cancel();
         }
     }
 
@@ -70,11 +73,9 @@ final class ParkedVisit {
         return isActive;
     }
 
-    /** Sends after the current iteration of the event loop, so that its messages share a frame. */
+    /** Sends after the tasks that the event loop has queued, so that their messages share a frame. */
     void scheduleSend() {
-        if (!sendTimer.isRunning()) {
-            sendTimer.start(0);
-        }
+        sendTask.schedule();
     }
 
     /** Records that a member waits for the token. */

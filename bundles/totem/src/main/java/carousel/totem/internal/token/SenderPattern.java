@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * Y-7 to Y-10). The decisions affect only latency and CPU time.
  */
 final class SenderPattern {
-    /** The token keeps rotating for this long after a message while the next sender is unpredictable. */
+    /** The token keeps rotating for this long after a message while several members are busy. */
     static final long SPIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** One member's consecutive messages are a stream if they are at most this far apart. */
@@ -17,8 +17,8 @@ final class SenderPattern {
     /** A member counts as the only sender when the others have sent nothing for this long. */
     private static final long SOLE_SENDER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A wrong prediction weighs twice as much as a right one, so the token spins if more than a third are wrong. */
-    private static final int MISS_WEIGHT = 2;
+    /** With this weight, the token spins if another member quickly follows more than a third of the messages. */
+    private static final int CONTENDED_WEIGHT = 2;
 
     private static final int SPIN_CONTENTION = 4;
     private static final int MAX_CONTENTION = 8;
@@ -55,8 +55,9 @@ final class SenderPattern {
     /** Records that a member, possibly this one, has sent a message. */
     void sent(int sender, long nowNanos) {
         if (isLastSender) {
-            boolean isMiss = sender != expectedFollower && isWithin(SPIN_NANOS, ownMessageNanos, nowNanos);
-            contention = isMiss ? Math.min(contention + MISS_WEIGHT, MAX_CONTENTION) : Math.max(contention - 1, 0);
+            boolean isContended = sender != nodeId && isWithin(SPIN_NANOS, ownMessageNanos, nowNanos);
+            contention =
+                    isContended ? Math.min(contention + CONTENDED_WEIGHT, MAX_CONTENTION) : Math.max(contention - 1, 0);
             expectedFollower = sender == lastFollower ? sender : nodeId;
             lastFollower = sender;
         }

@@ -46,6 +46,7 @@ public final class TokenPassing {
     private final TokenHold hold;
     private final TokenParking parking;
     private final ParkedVisit parked;
+    private final DeferredTask ownDelivery;
     private final TokenPacing pace = new TokenPacing();
     private final LoopTimer delayTimer;
 
@@ -89,6 +90,7 @@ public final class TokenPassing {
         hold = new TokenHold(context, states, timers, this::holdCancelReceived);
         parking = new TokenParking(context);
         parked = new ParkedVisit(context, this::sendOrReleaseParked, this::releaseParked);
+        ownDelivery = new DeferredTask(context, this::deliverIfOperational);
     }
 
     public TokenTimers timers() {
@@ -247,9 +249,7 @@ public final class TokenPassing {
                 sendToken();
             }
         }
-        if (states.is(RingState.OPERATIONAL)) {
-            delivery.deliverContiguous(context.ringWindow); // including this node's own (protocol rule T-15)
-        }
+        deliverIfOperational(); // including this node's own messages (protocol rule T-15)
         if (!context.running || states.is(RingState.GATHER)) {
             return;
         }
@@ -267,6 +267,17 @@ public final class TokenPassing {
             trim();
         }
         visitEnded.run();
+    }
+
+    private void deliverIfOperational() {
+        if (states.is(RingState.OPERATIONAL)) {
+            delivery.deliverContiguous(context.ringWindow);
+        }
+    }
+
+    /** Returns whether this node has sent messages with a parked token, and is about to deliver them. */
+    public boolean isOwnDeliveryPending() {
+        return ownDelivery.isScheduled();
     }
 
     private void finish(ByteBuffer token) {
@@ -425,7 +436,6 @@ public final class TokenPassing {
             parked.requested();
             forwardParked();
         }
-        delivery.deliverContiguous(context.ringWindow);
     }
 
     private void releaseParkedOnRequest() {
@@ -437,7 +447,6 @@ public final class TokenPassing {
         sendQueues.takeAddedCount();
         sendParked();
         forwardParked();
-        delivery.deliverContiguous(context.ringWindow);
     }
 
     /** Sends as many queued messages as the parked token allows, and returns whether there were any (rule Y-5). */
@@ -454,6 +463,8 @@ public final class TokenPassing {
             updateAru(token, context.ringWindow);
             parking.sentWhileParked(context.loop.nanoTime());
             finish(token);
+            // Transports write their packets in a task that is now queued. Waking the local clients would delay it.
+            ownDelivery.schedule();
         }
         return sent > 0;
     }

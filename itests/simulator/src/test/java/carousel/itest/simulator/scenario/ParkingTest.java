@@ -96,7 +96,7 @@ class ParkingTest extends Scenario {
     }
 
     @Test
-    void tokenKeepsRotatingOnlyWhileUnpredictableSendersAreBusy() {
+    void tokenKeepsRotatingOnlyWhileSeveralSendersAreBusy() {
         parkingCluster();
         Random random = new Random(1);
         rotationsPerMessage(1, message -> 1 + random.nextInt(NODES));
