@@ -79,6 +79,17 @@ public sealed interface CmapValue {
             }
         }
 
+        // The generated equals would block the event loop for about 20 ms at its first call.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof IntegerValue value && type == value.type && number == value.number;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * type.hashCode() + Long.hashCode(number);
+        }
+
         /** Returns the number in decimal notation. */
         @Override
         public String toString() {

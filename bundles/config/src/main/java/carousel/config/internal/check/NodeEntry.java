@@ -1,5 +1,6 @@
 package carousel.config.internal.check;
 
+import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,22 @@ record NodeEntry(
         boolean nodeIdInvalid,
         @Nullable String name,
         SortedMap<Integer, String> addresses) {
+
+    // Every start compares entries, and the generated equals would take about 20 ms at its first call.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeEntry entry
+                && position == entry.position
+                && nodeId == entry.nodeId
+                && nodeIdInvalid == entry.nodeIdInvalid
+                && Objects.equals(name, entry.name)
+                && addresses.equals(entry.addresses);
+    }
+
+    @Override
+    public int hashCode() {
+        return position;
+    }
 
     NodeEntry withNodeId(long newNodeId) {
         return new NodeEntry(position, newNodeId, nodeIdInvalid, name, addresses);
