@@ -39,13 +39,15 @@ class ClassArchiveIT {
         assertEquals(
                 Stream.concat(
                                 before.stream(),
-                                Stream.of(directory.resolve("classes.jsa"), directory.resolve("bundle-cache")))
+                                Stream.of("classes.jar", "classes.jsa", "bundle-cache")
+                                        .map(directory::resolve))
                         .sorted()
                         .toList(),
                 content(),
                 "nothing else is left behind");
 
         UnpackedNode second = first.startAnother();
+        replaceNetty(second);
         assertEquals(new UsedCaches(true, true), usedByReady(second));
 
         // A replaced jar keeps the modification time of its build, and the directory's time does not change.
@@ -60,6 +62,24 @@ class ClassArchiveIT {
         Files.setLastModifiedTime(directory.resolve("bundles"), FileTime.from(Instant.now()));
         UnpackedNode fourth = third.startAnother();
         assertEquals(new UsedCaches(false, false), usedByReady(fourth));
+    }
+
+    /** Refreshes the epoll bundle. It runs from the archive, and so do Netty's other bundles and the engine. */
+    private static void replaceNetty(UnpackedNode node) throws Exception {
+        node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
+        String loaderOfEpoll = "((($.context getservicereference carousel.api.loop.EventLoop) bundle)"
+                + " loadClass io.netty.channel.epoll.Epoll) classLoader";
+        assertTrue(node.shell("(" + loaderOfEpoll + ") toString").contains("AppClassLoader"), node::console);
+        try {
+            node.shell("refresh io.netty.transport-classes-epoll");
+        } catch (IOException e) {
+            // The refresh also restarts the shell.
+        }
+        node.await(
+                "a new event loop runs on epoll, and the node is synchronised again",
+                () -> node.console().split("The event loop runs on epoll", -1).length == 3
+                        && node.console().split("Completed service synchronization", -1).length == 3
+                        && node.shell("(" + loaderOfEpoll + ") toString").contains("epoll"));
     }
 
     /**

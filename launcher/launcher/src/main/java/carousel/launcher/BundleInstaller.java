@@ -1,5 +1,6 @@
 package carousel.launcher;
 
+import carousel.launcher.archive.SharedClasses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
-import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +27,7 @@ final class BundleInstaller {
     private static final String LIST = "LIST";
 
     private final BundleContext context;
+    private final SharedClasses shared;
     private final Properties startLevels;
     private final @Nullable Signatures signatures;
     private final StateDirectory state;
@@ -37,8 +38,13 @@ final class BundleInstaller {
      * @param state the directory that holds the framework's bundle cache
      */
     BundleInstaller(
-            BundleContext context, Properties startLevels, @Nullable Signatures signatures, StateDirectory state) {
+            BundleContext context,
+            SharedClasses shared,
+            Properties startLevels,
+            @Nullable Signatures signatures,
+            StateDirectory state) {
         this.context = context;
+        this.shared = shared;
         this.startLevels = startLevels;
         this.signatures = signatures;
         this.state = state;
@@ -59,9 +65,7 @@ final class BundleInstaller {
         List<Bundle> bundles =
                 new ArrayList<>(installAll(jars.stream().filter(Files::exists).toList()));
         // Resolving all bundles together is faster than resolving each when it starts.
-        context.getBundle(Constants.SYSTEM_BUNDLE_ID)
-                .adapt(FrameworkWiring.class)
-                .resolveBundles(bundles);
+        shared.resolve(context, bundles);
         complete = bundles.size() == jars.size();
         if (!complete) {
             skipUnresolved(bundles);
@@ -230,9 +234,10 @@ final class BundleInstaller {
         return (bundle.adapt(BundleRevision.class).getTypes() & BundleRevision.TYPE_FRAGMENT) != 0;
     }
 
-    private static void start(Bundle bundle) {
+    private void start(Bundle bundle) {
         try {
-            bundle.start(Bundle.START_ACTIVATION_POLICY);
+            // The framework does not see when a shared class is loaded, so lazy activation would never happen.
+            bundle.start(shared.isShared(bundle) ? 0 : Bundle.START_ACTIVATION_POLICY);
         } catch (BundleException e) {
             LOGGER.error("bundle {} cannot be started: {}", bundle.getSymbolicName(), reason(e));
         }

@@ -3,6 +3,7 @@ package carousel.launcher;
 import carousel.logging.NodeLog;
 import carousel.text.log.Futures;
 import java.io.IOException;
+import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
@@ -22,10 +23,13 @@ final class Readiness {
         this.stateDirectory = stateDirectory;
     }
 
-    /** Watches the node service by class name, because the API classes are not visible to the launcher. */
+    /**
+     * Watches the node service by class name. The class path may have another copy of the API than the engine uses, so
+     * the listener must not be limited to compatible services.
+     */
     void watch(BundleContext context) {
         try {
-            context.addServiceListener(this::nodeChanged, READY_NODE);
+            context.addServiceListener((AllServiceListener) this::nodeChanged, READY_NODE);
         } catch (InvalidSyntaxException e) {
             throw new AssertionError(e);
         }

@@ -1,7 +1,11 @@
 package carousel.launcher;
 
+import carousel.launcher.archive.ClassArchive;
+import carousel.launcher.archive.SharedClasses;
+import carousel.launcher.archive.Training;
 import carousel.launcher.resident.ResidentCode;
 import carousel.logging.NodeLog;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
@@ -42,12 +46,15 @@ final class StandaloneFramework {
     private static final long POLL_MILLIS = 500;
 
     private final Framework framework;
+    private final ClassArchive archive;
     private final LongSupplier loadAwareNanos;
     private final Readiness readiness;
     private final AtomicInteger exitStatus = new AtomicInteger();
 
-    private StandaloneFramework(StateDirectory stateDirectory, Framework framework, LongSupplier loadAwareNanos) {
+    private StandaloneFramework(
+            StateDirectory stateDirectory, Framework framework, ClassArchive archive, LongSupplier loadAwareNanos) {
         this.framework = framework;
+        this.archive = archive;
         this.loadAwareNanos = loadAwareNanos;
         this.readiness = new Readiness(stateDirectory);
     }
@@ -73,14 +80,23 @@ final class StandaloneFramework {
             properties.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
         }
         Signatures signatures = Signatures.of(properties);
-        StandaloneFramework node =
-                new StandaloneFramework(stateDirectory, factory.newFramework(properties), loadAwareNanos);
+        ClassArchive archive = ClassArchive.ofThisProcess();
+        SharedClasses shared = SharedClasses.of(archive, properties);
+        StandaloneFramework node = new StandaloneFramework(
+                stateDirectory, factory.newFramework(shared.configure(properties)), archive, loadAwareNanos);
         try {
             node.framework.init(node::frameworkEvent);
             BundleContext context = node.framework.getBundleContext();
             context.addFrameworkListener(node::frameworkEvent);
             node.readiness.watch(context);
-            ResidentCode.install(context, NodeLog.class, Logger.class, Framework.class, StandaloneFramework.class);
+            ResidentCode code = ResidentCode.install(
+                    context,
+                    archive.inUse(),
+                    NodeSettings.cache(work),
+                    NodeLog.class,
+                    Logger.class,
+                    Framework.class,
+                    StandaloneFramework.class);
             ServiceReference<IntConsumer> exit = node.registerExit(context);
             context.registerService(
                     LongSupplier.class, loadAwareNanos, FrameworkUtil.asDictionary(Map.of("carousel.time", "own")));
@@ -92,10 +108,12 @@ final class StandaloneFramework {
             registerCheck(context, signatures);
             BundleInstaller bundles = new BundleInstaller(
                     context,
+                    shared,
                     settings.startLevels(),
                     signatures != null && signatures.all() ? signatures : null,
                     stateDirectory);
             int top = bundles.install(settings.home().resolve("bundles"));
+            code.watchBundles(context, shared::isShared);
             node.framework.start();
             node.framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> {
                 LOGGER.info(
@@ -135,9 +153,11 @@ final class StandaloneFramework {
      * @return the exit status of the process, which is {@link NodeFailure#OTHER} after a timeout
      */
     int stop(long timeoutMillis) throws InterruptedException {
-        String loaded = System.getProperty("carousel.loaded-classes");
-        if (loaded != null) {
-            LoadedClasses.link(framework.getBundleContext(), Path.of(loaded));
+        try {
+            Training.finish(archive, framework.getBundleContext());
+        } catch (IOException e) {
+            LOGGER.error("The class archive cannot be completed: {}", NodeFailure.reason(e));
+            exitStatus.compareAndSet(0, NodeFailure.OTHER);
         }
         try {
             framework.stop();

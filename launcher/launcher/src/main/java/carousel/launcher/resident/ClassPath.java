@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.util.Collections;
 import java.util.List;
-import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.slf4j.Logger;
@@ -21,6 +20,11 @@ final class ClassPath {
             List.of("META-INF/", "carousel/launcher/shell/", "carousel/launcher/jar/");
 
     private ClassPath() {}
+
+    /** Makes the class loader open all its jars now. It opens them lazily, and a search that fails visits every one. */
+    static void openJars() {
+        var unusedNothing = ClassPath.class.getResource("absent");
+    }
 
     /** Loads, but does not initialise, all classes of the jars that contain the given classes. */
     static void load(Class<?>... members) {
@@ -38,8 +42,6 @@ final class ClassPath {
 
     private static void loadJarOf(Class<?> member) throws IOException, URISyntaxException {
         ClassLoader loader = member.getClassLoader();
-        // Make the class loader open all its jars now. It opens them lazily, and this search visits every one.
-        var unusedManifests = Collections.list(loader.getResources(JarFile.MANIFEST_NAME));
         File file = new File(
                 member.getProtectionDomain().getCodeSource().getLocation().toURI());
         try (ZipFile jar = new ZipFile(file)) {

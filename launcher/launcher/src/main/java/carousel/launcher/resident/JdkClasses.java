@@ -48,7 +48,7 @@ final class JdkClasses {
             Map.entry(
                     "java/lang",
                     List.of("CharSequence", "CharacterData0", "Process", "Stack", "String", "Thread", "Throwable")),
-            Map.entry("java/lang/invoke", List.of("VarHandle")),
+            Map.entry("java/lang/invoke", List.of("MethodHandleImpl", "VarHandle")),
             Map.entry("java/net", List.of("Inet", "Interface", "NetworkInterface", "Standard", "UnixDomain")),
             Map.entry("java/security", List.of("AllPermission", "Key", "MessageDigest", "Permissions", "SecureRandom")),
             Map.entry("java/time", List.of("Clock", "Duration", "Instant")),
@@ -72,6 +72,9 @@ final class JdkClasses {
             "java.util.zip.Inflater",
             "sun.nio.ch.Net");
 
+    /** The first call of a record's generated methods loads the classes that generate them. */
+    private record Sample(int number, long wide, String text) {}
+
     private JdkClasses() {}
 
     /**
@@ -82,20 +85,34 @@ final class JdkClasses {
         NATIVE_CLASSES.forEach(name -> load(name, true));
     }
 
-    /** Preloads the JDK classes, and makes the JDK read the files that it would otherwise read at a config reload. */
+    /** Preloads the JDK classes. */
     static void load() {
         try {
             Path file = Path.of(System.getProperty("java.home"), "lib", "modules");
             for (String name : ModuleImage.read(file).classes("java.base", JdkClasses::isUsed)) {
                 load(name, false);
             }
+            Sample sample = new Sample(1, 1, "");
+            var unusedResults = List.of(sample.equals(new Sample(1, 1, "")), sample.hashCode(), sample.toString());
+        } catch (IOException | RuntimeException | LinkageError e) {
+            warn(e);
+        }
+    }
+
+    /** Makes the JDK read the files that it would otherwise read at a configuration reload. */
+    static void readFiles() {
+        try {
             var unusedRules = ZoneId.systemDefault().getRules(); // reads tzdb.dat and /etc/localtime
             var unusedCipher = Cipher.getInstance("AES/CBC/NoPadding"); // reads the security settings and providers
-        } catch (IOException | GeneralSecurityException | RuntimeException | LinkageError e) {
-            LOGGER.warn(
-                    "The JDK's classes cannot be loaded in advance, so a stalled disk may stop the node: {}",
-                    e.toString());
+        } catch (GeneralSecurityException | RuntimeException | LinkageError e) {
+            warn(e);
         }
+    }
+
+    private static void warn(Throwable cause) {
+        LOGGER.warn(
+                "The JDK's classes cannot be loaded in advance, so a stalled disk may stop the node: {}",
+                cause.toString());
     }
 
     private static boolean isUsed(String parent, String name) {

@@ -1,8 +1,6 @@
 package carousel.launcher.resident;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +9,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,15 +18,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The node locks its memory with {@code MCL_ONFAULT}, which locks only pages that have been touched. Without
  * permission to lock memory, touching still helps: the kernel drops mapped pages only when memory is short.
- *
- * <p>The pages are read through {@code /proc/self/mem}. That needs no native code, and unlike a second mapping of
- * each file, it does not count any page twice in the resident size.
  */
 final class MappedFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final Path PROCESS = Path.of("/proc/self");
     private static final int HEXADECIMAL = 16;
-    private static final int CHUNK_BYTES = 64 << 10;
 
     /** Larger mappings are skipped, because they hold data such as the system's locale archive, not code. */
     private static final long MAX_MAPPING_BYTES = 96 << 20;
@@ -49,27 +44,56 @@ final class MappedFiles {
             "jdk.unsupported");
 
     /** One line of {@code /proc/self/maps}. */
-    record Mapping(long address, long sizeBytes, boolean shared, String file) {}
+    record Mapping(long address, long sizeBytes, boolean shared, String file) {
+        /** Identifies the mapping. The generated {@code hashCode} of a record takes 20 ms at its first call. */
+        String key() {
+            return address + " " + sizeBytes + " " + file;
+        }
+    }
+
+    private final @Nullable Path savedBlocks;
 
     // Guarded by this.
-    private Set<Mapping> populated = Set.of();
+    private Set<String> populated = Set.of();
     private boolean failed;
+
+    /** @param savedBlocks a file that {@link #saveBlocks} has written on this JDK, or null */
+    MappedFiles(@Nullable Path savedBlocks) {
+        this.savedBlocks = savedBlocks;
+    }
+
+    /** Writes which blocks of the JDK's modules are needed, so that later starts need not search the index. */
+    static void saveBlocks(Path file) throws IOException {
+        Path modules = Path.of(System.getProperty("java.home"), "lib", "modules");
+        Files.write(file, ModuleImage.read(modules).blocks(MODULES).toByteArray());
+    }
+
+    private BitSet blocks(Path modules) throws IOException {
+        if (savedBlocks != null && Files.isReadable(savedBlocks)) {
+            BitSet saved = BitSet.valueOf(Files.readAllBytes(savedBlocks));
+            if (!saved.isEmpty()) {
+                return saved;
+            }
+        }
+        return ModuleImage.read(modules).blocks(MODULES);
+    }
 
     /** Faults in the mappings that are new since the last call. Logs the first failure. Thread-safe. */
     synchronized void populate() {
         if (failed) {
             return;
         }
-        try (FileChannel memory = FileChannel.open(PROCESS.resolve("mem"))) {
-            ByteBuffer scratch = ByteBuffer.allocate(CHUNK_BYTES);
+        try (ProcessPages pages = new ProcessPages(PROCESS)) {
             List<Mapping> mappings =
                     parse(new String(Files.readAllBytes(PROCESS.resolve("maps")), StandardCharsets.UTF_8));
+            Set<String> keys = new HashSet<>();
             for (Mapping mapping : mappings) {
-                if (!populated.contains(mapping)) {
-                    populate(memory, mapping, scratch);
+                keys.add(mapping.key());
+                if (!populated.contains(mapping.key())) {
+                    populate(pages, mapping);
                 }
             }
-            populated = new HashSet<>(mappings);
+            populated = keys;
         } catch (IOException | RuntimeException e) {
             failed = true;
             LOGGER.warn(
@@ -94,29 +118,18 @@ final class MappedFiles {
         return mappings;
     }
 
-    private static void populate(FileChannel memory, Mapping mapping, ByteBuffer scratch) throws IOException {
+    private void populate(ProcessPages pages, Mapping mapping) throws IOException {
         if (mapping.file.endsWith("/lib/modules")) {
-            BitSet blocks = ModuleImage.read(Path.of(mapping.file)).blocks(MODULES);
+            BitSet blocks = blocks(Path.of(mapping.file));
             for (int first = blocks.nextSetBit(0); first >= 0; ) {
                 int after = blocks.nextClearBit(first);
                 long start = (long) first * ModuleImage.BLOCK_BYTES;
                 long end = Math.min((long) after * ModuleImage.BLOCK_BYTES, mapping.sizeBytes);
-                touch(memory, mapping.address + start, end - start, scratch);
+                pages.faultIn(mapping.address + start, end - start);
                 first = blocks.nextSetBit(after);
             }
         } else if (!mapping.shared && mapping.sizeBytes <= MAX_MAPPING_BYTES) {
-            touch(memory, mapping.address, mapping.sizeBytes, scratch);
-        }
-    }
-
-    private static void touch(FileChannel memory, long address, long sizeBytes, ByteBuffer scratch) {
-        try {
-            for (long done = 0; done < sizeBytes; done += CHUNK_BYTES) {
-                memory.read(scratch.clear().limit((int) Math.min(CHUNK_BYTES, sizeBytes - done)), address + done);
-            }
-        } catch (IOException e) {
-            // The mapping extends beyond the end of its file, or has just been removed.
-            LOGGER.trace("Cannot preload all of the memory-mapped file at address {}", Long.toHexString(address));
+            pages.faultIn(mapping.address, mapping.sizeBytes);
         }
     }
 }

@@ -47,7 +47,7 @@ final class ModuleImage {
     private final byte[] locations;
     private final byte[] strings;
 
-    /** The size of the index. If the format is unknown, the whole file counts as an index without resources. */
+    /** The length of the index, which precedes the resources. If the format is unknown, this is the length of the file, so that all of it is loaded. */
     private final long indexBytes;
 
     private final Map<Long, String> knownStrings = new HashMap<>();
@@ -59,7 +59,7 @@ final class ModuleImage {
         this.indexBytes = indexBytes;
     }
 
-    /** Reads the index, which takes about 1.4 MB. The result is not thread-safe. */
+    /** Reads the index, which is about 1.4 MB long. The result is not thread-safe. */
     static ModuleImage read(Path file) throws IOException {
         try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
             ByteBuffer header = ByteBuffer.wrap(read(in, HEADER_BYTES)).order(ByteOrder.nativeOrder());
@@ -80,7 +80,7 @@ final class ModuleImage {
         }
     }
 
-    /** Returns the blocks of {@link #BLOCK_BYTES} that hold the index or a part of the given modules. */
+    /** Returns the numbers of the file's blocks, each of {@link #BLOCK_BYTES}, that contain the index or resources of these modules. */
     BitSet blocks(Set<String> modules) {
         BitSet blocks = new BitSet();
         mark(blocks, 0, indexBytes);

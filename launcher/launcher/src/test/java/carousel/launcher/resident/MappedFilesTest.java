@@ -35,7 +35,7 @@ class MappedFilesTest {
 
     @Test
     void makesAllCodeOfTheJvmResident() throws IOException {
-        new MappedFiles().populate();
+        new MappedFiles(null).populate();
         Matcher code = Pattern.compile("r-xp .*/libjvm\\.so\nSize: +(\\d+) kB\n(?:.*\n)*?Rss: +(\\d+) kB")
                 .matcher(Files.readString(Path.of("/proc/self/smaps")));
         assertTrue(code.find());

@@ -1,0 +1,4 @@
+package carousel.launcher.archive.library;
+
+/** A class that a test bundle exports. */
+public class Library {}
