@@ -34,6 +34,11 @@ final class NodeAccess {
         context = null;
     }
 
+    @Nullable
+    ServiceContext context() {
+        return context;
+    }
+
     void requireNode() {
         if (context == null) {
             throw notRunning();
