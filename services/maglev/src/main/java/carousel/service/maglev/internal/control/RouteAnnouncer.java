@@ -135,10 +135,12 @@ public final class RouteAnnouncer {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            if (ChildProcesses.waitOrKill(process, timeout.toMillis())) {
+            if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 int status = process.exitValue();
                 return status == 0 ? "" : "exited with status " + status + ". Run it manually to see its output";
             }
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
             return "did not exit within " + timeout.toSeconds() + " s and was killed";
         } catch (IOException e) {
             return "could not be started: " + e.getMessage();
