@@ -162,9 +162,8 @@ public final class ProcessEnvironment {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     synchronized void bindProcess(ProcessControl service) {
-        boolean wasBound = process != null;
         process = service;
-        if (system != null && !wasBound) {
+        if (system != null) {
             new RealTimeSetup(service, loop).apply(system);
         }
     }
