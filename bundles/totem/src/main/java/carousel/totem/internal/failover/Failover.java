@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Failover {
     private static final int VISITS_TO_SETTLE = 2;
+    private static final int RELAXED_CHECK_FACTOR = 4;
 
     private final RingContext context;
     private final RingStates states;
@@ -35,6 +36,9 @@ public final class Failover {
     private final Readmission readmission;
     private final Departures departures;
     private final LoopTimer timer;
+
+    private final Activity activity = new Activity();
+    private FailoverTiming activeTiming = FailoverTiming.of(FailoverSettings.OFF);
 
     /** Whether all members support fast eviction (protocol rule U-1). */
     private boolean isFast;
@@ -78,6 +82,7 @@ public final class Failover {
 
     public void configure(FailoverSettings settings) {
         peers.configure(settings);
+        activeTiming = peers.timing().whileActive();
         published = RingNote.NONE;
         if (!settings.enabled()) {
             timer.cancel();
@@ -102,8 +107,13 @@ public final class Failover {
         return nodeId != context.nodeId && peers.isLegacy(nodeId);
     }
 
+    /** Returns the timeouts that apply to the token that this node has last forwarded. */
     public FailoverTiming timing() {
-        return peers.timing();
+        return timing(activity.expectsTokenSoon());
+    }
+
+    private FailoverTiming timing(boolean isActive) {
+        return isActive ? activeTiming : peers.timing();
     }
 
     /**
@@ -112,7 +122,7 @@ public final class Failover {
      */
     public long holdNanos(long rotationNanos) {
         long configured = TimeUnit.MILLISECONDS.toNanos(context.settings.holdMillis());
-        return isFast ? Math.min(configured, timing().holdNanos(rotationNanos)) : configured;
+        return isFast ? Math.min(configured, timing(activity.mustHoldBriefly()).holdNanos(rotationNanos)) : configured;
     }
 
     /** Records that this node has forwarded a token, or has released the one that it held. */
@@ -134,6 +144,7 @@ public final class Failover {
      * whole.
      */
     public void visited(boolean isMessageStuck, long nowNanos) {
+        activity.visited(context.ringWindow.highSeq());
         visitsUntilSettled = Math.max(0, visitsUntilSettled - 1);
         if (!isMessageStuck) {
             progressAtNanos = nowNanos;
@@ -185,8 +196,14 @@ public final class Failover {
         publish();
         if (isStalled() || isMessageStuck || quarantine.isActive() || quality.isBadNow() || legacyQuarantine.isBusy()) {
             probePaths();
-        } else if (!published.isDegraded() && !published.wantsNotes() && !areNotesWanted() && areMembersResponsive()) {
-            timer.cancel();
+        } else if (!published.wantsNotes() && !areNotesWanted() && areMembersResponsive()) {
+            // Only the memory of a pause or a bad path can remain. Frequent checks would add to the load of a busy
+            // host.
+            if (published.isDegraded()) {
+                timer.start(RELAXED_CHECK_FACTOR * timing().checkNanos());
+            } else {
+                timer.cancel();
+            }
         }
     }
 
@@ -271,8 +288,8 @@ public final class Failover {
      * @param leadNanos how much earlier to return true, to allow for the delay in publishing the result to the peers
      */
     private boolean isTokenOverdue(long leadNanos) {
-        return isStalled()
-                && checkedNanos + leadNanos - tokenSentNanos >= timing().idleNanos() + timing().evictionNanos();
+        long idleNanos = timing(activity.doOthersExpectTokenSoon()).idleNanos();
+        return isStalled() && checkedNanos + leadNanos - tokenSentNanos >= idleNanos + timing().evictionNanos();
     }
 
     private boolean hasMajority() {

@@ -9,14 +9,20 @@ import java.util.concurrent.TimeUnit;
  *
  * @param tokenNanos the configured token timeout, without {@code token_coefficient}
  * @param evictionNanos how long a member must be unresponsive before it is evicted
+ * @param isActive whether these are the timeouts of a ring that has just carried messages (protocol rule U-9)
  */
-public record FailoverTiming(long tokenNanos, long evictionNanos) {
+public record FailoverTiming(long tokenNanos, long evictionNanos, boolean isActive) {
     private static final long MILLISECOND = 1_000_000;
 
     static FailoverTiming of(FailoverSettings settings) {
         return new FailoverTiming(
                 TimeUnit.MILLISECONDS.toNanos(settings.baseTokenMillis()),
-                TimeUnit.MILLISECONDS.toNanos(settings.evictionMillis()));
+                TimeUnit.MILLISECONDS.toNanos(settings.evictionMillis()),
+                false);
+    }
+
+    FailoverTiming whileActive() {
+        return new FailoverTiming(tokenNanos, evictionNanos, true);
     }
 
     /** Returns the interval between failure checks while a fault is suspected (50 ms by default). */
@@ -31,10 +37,10 @@ public record FailoverTiming(long tokenNanos, long evictionNanos) {
 
     /**
      * Returns how long an idle ring's token may be missing before the peers are probed (714 ms by default). This equals
-     * Corosync's token_retransmit for two nodes.
+     * Corosync's token_retransmit for two nodes. It is 300 ms while the ring is active.
      */
     public long idleNanos() {
-        return Math.max(tokenNanos * 10 / 42, 30 * MILLISECOND);
+        return Math.max(isActive ? tokenNanos / 10 : tokenNanos * 10 / 42, 30 * MILLISECOND);
     }
 
     /**
