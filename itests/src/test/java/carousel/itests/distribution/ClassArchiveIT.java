@@ -105,6 +105,8 @@ class ClassArchiveIT {
                     .contains(directory.resolve("classes.jsa").toString());
             assertTrue(node.shell("lb").contains("Active"), "bundles are there");
             boolean isCopied = isCopied(node);
+            node.await("all bundles are up", () -> node.console().contains("framework up"));
+            assertEquals(isCopied, node.console().contains("using the saved resolution"), node::console);
             node.process().destroy();
             assertEquals(0, node.awaitEnd(), node::console);
             assertFalse(node.console().contains("[warning]"), node::console);

@@ -1,5 +1,6 @@
 package carousel.launcher;
 
+import carousel.launcher.archive.SavedResolution;
 import carousel.launcher.archive.SharedClasses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,14 +59,14 @@ final class BundleInstaller {
      * @throws NodeFailure if the directory cannot be read, a start level is not a number, a required signature is
      *     missing, or the disk is full
      */
-    int install(Path directory) throws NodeFailure {
+    int install(Path directory, SavedResolution resolution) throws NodeFailure {
         int top = 1;
         List<Path> jars = jars(directory);
         logMissing(directory, jars);
         List<Bundle> bundles =
                 new ArrayList<>(installAll(jars.stream().filter(Files::exists).toList()));
         // Resolving all bundles together is faster than resolving each when it starts.
-        shared.resolve(context, bundles);
+        shared.resolve(context, bundles, resolution);
         complete = bundles.size() == jars.size();
         if (!complete) {
             skipUnresolved(bundles);

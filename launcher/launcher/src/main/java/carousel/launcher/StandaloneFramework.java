@@ -1,6 +1,7 @@
 package carousel.launcher;
 
 import carousel.launcher.archive.ClassArchive;
+import carousel.launcher.archive.SavedResolution;
 import carousel.launcher.archive.SharedClasses;
 import carousel.launcher.archive.Training;
 import carousel.launcher.resident.ResidentCode;
@@ -112,14 +113,16 @@ final class StandaloneFramework {
                     settings.startLevels(),
                     signatures != null && signatures.all() ? signatures : null,
                     stateDirectory);
-            int top = bundles.install(settings.home().resolve("bundles"));
+            SavedResolution resolution = new SavedResolution(archive.trainingLog() != null);
+            int top = bundles.install(settings.home().resolve("bundles"), resolution);
             code.watchBundles(context, shared::isShared);
             node.framework.start();
             node.framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> {
                 LOGGER.info(
-                        "framework up with {} bundles in {} ms",
+                        "framework up with {} bundles in {} ms{}",
                         context.getBundles().length,
-                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos));
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos),
+                        resolution.isReused() ? ", using the saved resolution" : "");
                 node.exitIfNoEngine(exit, bundles);
             });
         } catch (BundleException e) {
