@@ -63,7 +63,7 @@ class SamParityIT {
                 program.toString(),
                 sources.resolve("sampeer.c").toString(),
                 "-lsam");
-        Path client = ring.node(NODE).state().resolve("sam/.carousel-sam-client.jar");
+        Path client = ClientLibrary.copyTo(directory);
         String javac = Path.of(System.getProperty("java.home"), "bin/javac").toString();
         build(
                 javac,

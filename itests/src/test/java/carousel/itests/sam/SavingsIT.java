@@ -54,7 +54,7 @@ class SavingsIT {
         Optional<String> missing = CorosyncCluster.missingLibraries();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         node = SingleNodeCluster.start(directory, "");
-        Path client = node.state().resolve("sam/.carousel-sam-client.jar");
+        Path client = ClientLibrary.copyTo(directory);
         String classPath = Stream.of(
                         directory.resolve("home/samples/savings.jar"),
                         NamespaceRing.jar("carousel.api"),

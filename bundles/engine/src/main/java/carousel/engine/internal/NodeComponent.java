@@ -23,6 +23,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -107,16 +108,18 @@ public final class NodeComponent implements Node {
         lifecycle.detach(service);
     }
 
+    /** Binds only the reference, so that the factory's bundle is not loaded unless the configuration selects it. */
     @Reference(
+            service = DirectLinksFactory.class,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
-    void bindDirectLinks(DirectLinksFactory factory) {
+    void bindDirectLinks(ServiceReference<DirectLinksFactory> factory) {
         lifecycle.directLinks = factory;
     }
 
     /** Unbinds the factory for udp and udpu links. A running node keeps the links that it has already opened. */
-    void unbindDirectLinks(DirectLinksFactory factory) {
+    void unbindDirectLinks(ServiceReference<DirectLinksFactory> factory) {
         if (factory.equals(lifecycle.directLinks)) {
             lifecycle.directLinks = null;
         }

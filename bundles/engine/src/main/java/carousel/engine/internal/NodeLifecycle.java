@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +66,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
     private final KnetFactory knet;
 
     /** Provides the udp and udpu transports; null if no bundle offers them. */
-    volatile @Nullable DirectLinksFactory directLinks;
+    volatile @Nullable ServiceReference<DirectLinksFactory> directLinks;
 
     private final TotemFactory totem;
     private final ConfigurationReader reader;
@@ -160,10 +161,12 @@ final class NodeLifecycle implements NodeEngine.Owner {
     /** Returns the link implementation that {@code totem.transport} selects. */
     private KnetFactory links(ClusterConfiguration configuration) throws ConfigurationException {
         String transport = configuration.keys().getOrDefault("totem.transport", "knet");
-        DirectLinksFactory direct = directLinks;
         if (transport.equals("knet")) {
             return knet;
         }
+        // The framework releases the service when either bundle stops.
+        ServiceReference<DirectLinksFactory> offered = directLinks;
+        DirectLinksFactory direct = offered == null ? null : bundle.getService(offered);
         if (direct == null) {
             String text = "totem.transport is " + transport
                     + ", but no installed bundle provides it (install carousel.totemudp)";

@@ -21,7 +21,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Opens the {@code udp} or {@code udpu} link that {@code corosync.conf} describes. */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class UdpLinksComponent implements DirectLinksFactory {
     static final String DEFAULT_TTL = "1";
     private static final int DSCP_SHIFT = 2;

@@ -45,6 +45,9 @@ final class NozzleService extends AbstractClusterService implements LocalService
     private @Nullable Channel channel;
     private @Nullable LoopTimer retry;
 
+    /** Whether a configuration has named an interface. Until then, no task is submitted, so no thread is started. */
+    private boolean isUsed;
+
     /** The open interface, or null. Only the worker thread writes this field. */
     private volatile @Nullable Nozzle open;
 
@@ -108,6 +111,10 @@ final class NozzleService extends AbstractClusterService implements LocalService
     }
 
     private void apply(ServiceContext node, ClusterConfiguration configuration) {
+        isUsed |= configuration.keys().containsKey("nozzle.name");
+        if (!isUsed) {
+            return;
+        }
         int nodeId = node.nodeId();
         EventLoop loop = node.loop();
         worker.execute(() -> {

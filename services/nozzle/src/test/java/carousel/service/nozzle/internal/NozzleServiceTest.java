@@ -190,6 +190,17 @@ class NozzleServiceTest {
     }
 
     @Test
+    void submitsNoTaskUntilAnInterfaceIsConfigured() {
+        List<Runnable> tasks = new ArrayList<>();
+        new NozzleService(this::open, this::run, tasks::add).attach(new Node(file()));
+        assertEquals(List.of(), tasks);
+
+        service.attach(new Node(file()));
+        reload(usual());
+        assertTrue(done.contains("open noz0"), done.toString());
+    }
+
+    @Test
     void reloadRenamesAndRemovesInterface() {
         service.attach(new Node(usual()));
         done.clear();

@@ -1,8 +1,8 @@
 package carousel.service.sam.internal;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
-import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.text.log.Futures;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +17,14 @@ final class ConfigurationReader {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
     private final Node node;
-    private final SupervisorContext context;
+    private final EventLoop loop;
     private final Consumer<ClusterConfiguration> reader;
     private boolean isReading;
     private boolean isOutdated;
 
-    ConfigurationReader(Node node, SupervisorContext context, Consumer<ClusterConfiguration> reader) {
+    ConfigurationReader(Node node, EventLoop loop, Consumer<ClusterConfiguration> reader) {
         this.node = node;
-        this.context = context;
+        this.loop = loop;
         this.reader = reader;
     }
 
@@ -40,7 +40,7 @@ final class ConfigurationReader {
                     node.configuration(),
                     LOG,
                     "Applying the sam section",
-                    (configuration, failure) -> context.onLoop(() -> completed(configuration, failure)));
+                    (configuration, failure) -> loop.tryExecute(() -> completed(configuration, failure)));
         }
     }
 

@@ -26,6 +26,11 @@ final class HandoverStore {
         handovers.forEach(handover -> stored.put(handover.name(), HandoverFormat.encode(handover)));
     }
 
+    /** Returns whether a previous supervisor has stored applications. */
+    static boolean hasApplications(BundleContext system) {
+        return !map(system).isEmpty();
+    }
+
     /** Removes and returns the applications of the previous supervisor. */
     static List<Handover> take(BundleContext system) {
         Map<String, Map<String, Object>> stored = map(system);

@@ -1,20 +1,18 @@
 package carousel.service.sam.internal;
 
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
 import carousel.api.cmap.StatisticsSource;
+import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
-import carousel.service.sam.internal.application.SupervisorContext;
-import carousel.service.sam.internal.config.ConfigurationSection;
-import carousel.service.sam.internal.host.LocalHost;
-import carousel.service.sam.internal.host.LocalProbes;
-import carousel.service.sam.internal.io.ChildServer;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.text.log.Futures;
 import java.io.IOException;
@@ -28,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -47,24 +46,32 @@ import org.slf4j.LoggerFactory;
 /**
  * Implements {@link Sam} and connects the supervisor to the node's configuration, quorum and cmap. Each of these
  * services may be replaced while applications run.
+ *
+ * <p>The {@link Supervision} is created when it is first needed, because most nodes supervise nothing. That happens on
+ * the supervisor's event loop, so it never blocks the node's event loop, and requests keep their order.
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Sam.class, immediate = true)
 public final class SamComponent implements Sam {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String SECTION = "sam.";
 
+    /** The framework property that creates the supervision at the start if it is {@code false}. */
+    private static final String LAZY = "carousel.sam.lazy";
+
     /** How long applications have to stop at node shutdown. The launcher's timeout for all bundles is longer. */
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 5000;
 
     private final Bundle framework;
 
-    private final LocalHost host;
+    private final Path directory;
     private final SupervisorLoop loop;
-    private final LocalProbes probes;
-    private final SupervisorContext context;
-    private final Supervisor supervisor;
-    private final ChildServer server;
     private final ServiceRegistration<StatisticsSource> statistics;
+
+    /** Null until it is first needed. Only the event loop writes this field. */
+    private volatile @Nullable Supervision supervision;
+
+    /** Whether the component is being deactivated. Confined to the event loop. */
+    private boolean isClosing;
 
     private volatile @Nullable Icmap map;
     private volatile @Nullable Quorum quorumService;
@@ -81,20 +88,70 @@ public final class SamComponent implements Sam {
         String state = Objects.requireNonNull(
                 bundle.getProperty("carousel.state"),
                 "The framework property carousel.state is not set. Set it to the node's state directory.");
-        host = new LocalHost(Path.of(state, "sam"));
+        directory = Path.of(state, "sam");
+        boolean isLazy = !"false"
+                .equalsIgnoreCase(Objects.toString(bundle.getProperty(LAZY), "").strip());
         loop = new SupervisorLoop();
-        probes = new LocalProbes(host);
-        context = new SupervisorContext(loop, host, probes, () -> map, () -> quorum.quorate());
-        supervisor = new Supervisor(context, host::javaCommand);
-        try {
-            server = new ChildServer(host.directory(), loop, supervisor);
-        } catch (IOException e) {
-            loop.close(() -> {});
-            probes.close();
-            throw e;
-        }
-        loop.execute(() -> supervisor.resume(HandoverStore.take(framework.getBundleContext())));
+        loop.execute(() -> {
+            if (!isLazy || HandoverStore.hasApplications(framework.getBundleContext()) || hasRunApplications()) {
+                startOrLog();
+            }
+        });
         statistics = bundle.registerService(StatisticsSource.class, new SamStatistics(this::applications), null);
+    }
+
+    /**
+     * Returns whether an application has run with this state directory, so that processes may be left over. Each
+     * application has a subdirectory, and the names of all other files start with a dot.
+     */
+    private boolean hasRunApplications() {
+        String[] names = directory.toFile().list();
+        for (String name : names == null ? new String[0] : names) {
+            if (!name.startsWith(".")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the supervisor, and creates it if necessary. Call it on the event loop. */
+    private Supervisor supervisor() {
+        Supervision present = supervision;
+        if (present == null) {
+            if (isClosing) {
+                throw new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor has stopped.");
+            }
+            try {
+                present = new Supervision(directory, loop, () -> map, () -> quorum.quorate());
+            } catch (IOException e) {
+                throw new CorosyncException(
+                        CorosyncStatus.LIBRARY, "Process supervision cannot start in " + directory + ": " + e + ".");
+            }
+            supervision = present;
+            present.supervisor().resume(HandoverStore.take(framework.getBundleContext()));
+        }
+        return present.supervisor();
+    }
+
+    private void startOrLog() {
+        try {
+            if (!isClosing) {
+                supervisor();
+            }
+        } catch (CorosyncException e) {
+            LOG.error("{} Correct this and restart the bundle carousel.service.sam.", e.getMessage());
+        }
+    }
+
+    private void ifStarted(Consumer<Supervision> action) {
+        Supervision present = supervision;
+        if (present != null) {
+            action.accept(present);
+        }
+    }
+
+    private void onLoop(Runnable task) {
+        loop.tryExecute(task);
     }
 
     private boolean isNodeStopping() {
@@ -105,20 +162,29 @@ public final class SamComponent implements Sam {
     @Deactivate
     void deactivate() throws InterruptedException {
         statistics.unregister();
-        server.close();
+        onLoop(() -> {
+            isClosing = true;
+            ifStarted(Supervision::closeSocket);
+        });
         if (isNodeStopping()) {
             stopApplications();
             loop.close(() -> {});
         } else {
-            loop.close(() -> HandoverStore.put(framework.getBundleContext(), supervisor.handOver()));
+            loop.close(() -> ifStarted(started -> HandoverStore.put(
+                    framework.getBundleContext(), started.supervisor().handOver())));
         }
-        probes.close();
+        ifStarted(Supervision::closeProbes);
+    }
+
+    private CompletableFuture<Void> stopAll() {
+        return supervision == null
+                ? CompletableFuture.completedFuture(null)
+                : supervisor().stopAll(SHUTDOWN_TIMEOUT_MILLIS);
     }
 
     private void stopApplications() throws InterruptedException {
         try {
-            loop.call(() -> supervisor.stopAll(SHUTDOWN_TIMEOUT_MILLIS))
-                    .get(SHUTDOWN_TIMEOUT_MILLIS + 1000, TimeUnit.MILLISECONDS);
+            loop.call(this::stopAll).get(SHUTDOWN_TIMEOUT_MILLIS + 1000, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
                     "Some applications did not stop in time and will be killed by their guard processes: {}",
@@ -133,11 +199,15 @@ public final class SamComponent implements Sam {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindNode(Node newNode) {
-        configurationReader = new ConfigurationReader(
-                newNode,
-                context,
-                configuration -> supervisor.configure(ConfigurationSection.read(configuration, host::javaCommand)));
-        context.onLoop(this::readConfiguration);
+        configurationReader = new ConfigurationReader(newNode, loop, this::configure);
+        onLoop(this::readConfiguration);
+    }
+
+    private void configure(ClusterConfiguration configuration) {
+        if (!configuration.keys().subMap(SECTION, SECTION + Character.MAX_VALUE).isEmpty()) {
+            startOrLog();
+        }
+        ifStarted(started -> started.configure(configuration));
     }
 
     /** Unbinds the node. Applications keep running: either a new node service follows or the process exits. */
@@ -161,9 +231,9 @@ public final class SamComponent implements Sam {
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindMap(Icmap newMap) {
         map = newMap;
-        context.onLoop(supervisor::mapChanged);
+        onLoop(() -> ifStarted(started -> started.supervisor().mapChanged()));
         CmapTrack track = newMap.trackAll(
-                SECTION, EnumSet.allOf(CmapEvent.Kind.class), context::onLoop, event -> readConfiguration());
+                SECTION, EnumSet.allOf(CmapEvent.Kind.class), this::onLoop, event -> readConfiguration());
         tracks.put(newMap, track);
     }
 
@@ -180,7 +250,7 @@ public final class SamComponent implements Sam {
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindQuorum(Quorum newQuorum) {
         quorumService = newQuorum;
-        tracks.put(newQuorum, newQuorum.track(state -> context.onLoop(() -> applyQuorum(state))));
+        tracks.put(newQuorum, newQuorum.track(state -> onLoop(() -> applyQuorum(state))));
     }
 
     /** Unbinds the quorum service. Until another is bound, the node counts as not quorate. */
@@ -188,17 +258,17 @@ public final class SamComponent implements Sam {
         closeTrack(oldQuorum);
         if (oldQuorum.equals(quorumService)) {
             quorumService = null;
-            context.onLoop(() -> applyQuorum(QuorumState.UNDECIDED));
+            onLoop(() -> applyQuorum(QuorumState.UNDECIDED));
         }
     }
 
     private void applyQuorum(QuorumState state) {
         if (isNodeStopping()) {
             // The node is shutting down. Stop the applications, because reporting lost quorum would restart them.
-            Futures.logFailure(supervisor.stopAll(SHUTDOWN_TIMEOUT_MILLIS), LOG, "Stopping the applications");
+            Futures.logFailure(stopAll(), LOG, "Stopping the applications");
         } else {
             quorum = state;
-            supervisor.quorumChanged(state.quorate());
+            ifStarted(started -> started.supervisor().quorumChanged(state.quorate()));
         }
     }
 
@@ -224,31 +294,34 @@ public final class SamComponent implements Sam {
 
     @Override
     public CompletableFuture<Void> add(Application application) {
-        return runOnLoop(() -> supervisor.add(application));
+        return runOnLoop(() -> supervisor().add(application));
     }
 
     @Override
     public CompletableFuture<Void> remove(String name) {
-        return loop.call(() -> supervisor.remove(name));
+        return loop.call(() -> supervisor().remove(name));
     }
 
     @Override
     public CompletableFuture<List<ApplicationStatus>> applications() {
-        return loop.call(() -> CompletableFuture.completedFuture(supervisor.status()));
+        return loop.call(() -> CompletableFuture.completedFuture(
+                supervision == null
+                        ? List.<ApplicationStatus>of()
+                        : supervisor().status()));
     }
 
     @Override
     public CompletableFuture<Void> start(String name) {
-        return runOnLoop(() -> supervisor.start(name));
+        return runOnLoop(() -> supervisor().start(name));
     }
 
     @Override
     public CompletableFuture<Void> stop(String name) {
-        return loop.call(() -> supervisor.stop(name));
+        return loop.call(() -> supervisor().stop(name));
     }
 
     @Override
     public CompletableFuture<Void> markFailed(String name) {
-        return loop.call(() -> supervisor.markFailed(name));
+        return loop.call(() -> supervisor().markFailed(name));
     }
 }
