@@ -40,6 +40,20 @@ record WatchPlan(Set<Path> trees, Map<Path, Set<Path>> entries, Set<Path> files)
         return plan;
     }
 
+    // Every start compares plans, and the generated equals would take about 20 ms at its first call.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof WatchPlan plan
+                && trees.equals(plan.trees)
+                && entries.equals(plan.entries)
+                && files.equals(plan.files);
+    }
+
+    @Override
+    public int hashCode() {
+        return trees.hashCode();
+    }
+
     Set<Path> directories() {
         Set<Path> directories = new HashSet<>(trees);
         directories.addAll(entries.keySet());
