@@ -61,6 +61,17 @@ public interface ClusterService {
     }
 
     /**
+     * Returns whether the service needs its own turn in each synchronisation, which costs one rotation of the token.
+     * The default is true.
+     *
+     * <p>A service that returns false is not announced to the other members. It still receives {@link #syncInit} and
+     * {@link #synchronised}, but must not rely on {@link #syncProcess}, {@link #syncActivate} or {@link #syncAbort}.
+     */
+    default boolean needsBarrier() {
+        return true;
+    }
+
+    /**
      * Attaches the service to the node. Called before any message or synchronisation event. A synchronisation follows.
      * If this method throws, the service is not attached.
      */
@@ -92,7 +103,8 @@ public interface ClusterService {
     default void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {}
 
     /**
-     * Sends the state that other members need, or the next part of it. Called when this node gets the token.
+     * Sends the state that other members need, or the next part of it. First called when the preceding service has
+     * been synchronised.
      *
      * @return true if everything has been sent; false to be called again at the next token visit
      */

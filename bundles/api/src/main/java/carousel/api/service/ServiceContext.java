@@ -46,7 +46,8 @@ public interface ServiceContext {
 
     /**
      * Returns the ids of the services that a ring member runs, as it announced them in the current or last
-     * synchronisation. The set is empty for a node that is not a member.
+     * synchronisation. The set is empty for a node that is not a member, and omits services that
+     * {@linkplain ClusterService#needsBarrier need no barrier}.
      */
     default Set<Integer> servicesOf(int nodeId) {
         return Set.of();

@@ -113,8 +113,12 @@ public final class Synchronisation {
         localServices = new TreeMap<>(services);
         servicesByNode.clear();
         mergedServices.clear();
-        mergedServices.addAll(
-                localServices.headMap(ServiceTable.FIRST_LOCAL_SLOT).keySet());
+        for (ClusterService service :
+                localServices.headMap(ServiceTable.FIRST_LOCAL_SLOT).values()) {
+            if (service.needsBarrier()) {
+                mergedServices.add(service.id());
+            }
+        }
         phase = Phase.SERVICE_BUILD;
         warningTimer.start(TimeUnit.SECONDS.toNanos(WARNING_INTERVAL_SECONDS));
         send(SyncMessages.serviceBuild(ring, mergedServices));
@@ -192,6 +196,8 @@ public final class Synchronisation {
         if (index < order.size()) {
             phase = Phase.PROCESS;
             totem.wantTokenSteps(true);
+            // Queue the service's messages now. Waiting for the token first would add an empty rotation per service.
+            step();
             return;
         }
         phase = Phase.IDLE;
@@ -203,6 +209,10 @@ public final class Synchronisation {
 
     /** Runs the next step of the synchronisation after this node has forwarded the token (protocol rule S-4). */
     public void tokenSent() {
+        step();
+    }
+
+    private void step() {
         ByteBuffer waiting = unsent;
         if (waiting != null) {
             send(waiting);

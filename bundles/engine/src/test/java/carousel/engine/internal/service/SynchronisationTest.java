@@ -110,6 +110,7 @@ class SynchronisationTest {
     private final class Service implements ClusterService {
         private final int id;
         private int steps;
+        private boolean needsBarrier = true;
 
         Service(int id, int steps) {
             this.id = id;
@@ -124,6 +125,11 @@ class SynchronisationTest {
         @Override
         public String name() {
             return "s" + id;
+        }
+
+        @Override
+        public boolean needsBarrier() {
+            return needsBarrier;
         }
 
         @Override
@@ -186,8 +192,8 @@ class SynchronisationTest {
         log.clear();
         build(1, RING, 2);
         build(2, RING, 2);
+        assertEquals(List.of("s2 process"), log, "the first step does not wait for the token");
         assertTrue(totem.stepsWanted);
-        synchronisation.tokenSent();
         synchronisation.tokenSent();
         assertEquals(List.of("s2 process", "s2 process", "send barrier 1.8"), log);
         log.clear();
@@ -221,6 +227,19 @@ class SynchronisationTest {
                         "send barrier 1.8",
                         "complete"),
                 log);
+    }
+
+    @Test
+    void S2_serviceWithoutBarrierIsInitialisedButNotAnnounced() {
+        Service stateless = new Service(1, 1);
+        stateless.needsBarrier = false;
+        synchronisation.start(RING, List.of(1), List.of(1), services(stateless, new Service(2, 1)));
+        assertEquals(List.of("send services [2] 1.8", "s1 init [1] [1]", "s2 init [1] [1]"), log);
+        log.clear();
+        build(1, RING, 2);
+        barrier(1, RING);
+        assertEquals(List.of("s2 process", "send barrier 1.8", "s2 activate", "complete"), log);
+        assertTrue(synchronisation.includes(stateless));
     }
 
     @Test
@@ -309,9 +328,8 @@ class SynchronisationTest {
         SortedMap<Integer, ClusterService> services = new TreeMap<>();
         services.put(2, broken);
         synchronisation.start(RING, List.of(1), List.of(1), services);
-        build(1, RING, 2);
         log.clear();
-        synchronisation.tokenSent();
+        build(1, RING, 2);
         barrier(1, RING);
         assertEquals(List.of("s2 process", "s2 abort", "send barrier 1.8", "complete"), log);
         assertFalse(synchronisation.includes(broken));

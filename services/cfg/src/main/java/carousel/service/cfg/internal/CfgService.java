@@ -294,6 +294,11 @@ final class CfgService extends AbstractClusterService {
     }
 
     @Override
+    public boolean needsBarrier() {
+        return false;
+    }
+
+    @Override
     public void syncInit(List<Integer> transitional, List<Integer> newMembers, RingId ring) {
         members = List.copyOf(newMembers);
         cryptoPhases.members(members);

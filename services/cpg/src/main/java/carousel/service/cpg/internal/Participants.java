@@ -29,8 +29,7 @@ final class Participants {
     static final int FIRST_SERVICE_PROCESS_ID = 1 << 30;
 
     /**
-     * A node that lists the cfg service in a synchronisation runs Carousel, because Corosync never lists it (protocol
-     * rule S-2).
+     * Older Carousel nodes list the cfg service in a synchronisation, and Corosync never does (protocol rule S-2).
      */
     private static final int CFG_SERVICE_ID = 1;
 

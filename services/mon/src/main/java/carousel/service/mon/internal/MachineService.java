@@ -63,6 +63,11 @@ abstract class MachineService extends AbstractClusterService {
     }
 
     @Override
+    public final boolean needsBarrier() {
+        return false;
+    }
+
+    @Override
     public final void attach(ServiceContext node) {
         context = node;
         restart();
