@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectivityMonitor implements Connectivity {
     static final long TICK_NANOS = 100_000_000L;
 
+    /** A tick comes early when a report is due, but not sooner than this, so that many silent peers share a report. */
+    private static final long MIN_TICK_NANOS = 20_000_000L;
+
     /**
      * A peer that is silent for this long is probed and reported to the other peers at every tick. The time is long
      * enough that a single lost ping does not trigger this.
@@ -115,6 +118,7 @@ public final class ConnectivityMonitor implements Connectivity {
         long roundNanos = prober.roundNanos();
         boolean canSend = control.canSend();
         boolean isBusy = false;
+        long delayNanos = TICK_NANOS;
         for (Host host : hosts.all()) {
             if (!canSend) {
                 host.plannedOutage.begin(now);
@@ -132,8 +136,11 @@ public final class ConnectivityMonitor implements Connectivity {
             hasNews |= isHostBusy && isOfInterest;
             reporter.observe(host, now, isWatched);
             if (isWatched && isOfInterest) {
-                reporter.repeatSilence(host, now, roundNanos);
+                delayNanos = Math.min(delayNanos, reporter.repeatSilence(host, now, roundNanos));
             }
+        }
+        if (delayNanos < TICK_NANOS) {
+            timer.start(Math.max(delayNanos, MIN_TICK_NANOS));
         }
         if (reporter.tick(now) || isBusy) {
             wake();

@@ -59,6 +59,9 @@ final class Reporter {
         long lastEntryNanos;
         boolean wasListening;
         boolean wasWatched;
+
+        /** Whether the peer's silence had reached {@link #evictionNanos} when it was last checked. */
+        boolean wasEvictable;
     }
 
     private final int nodeId;
@@ -73,6 +76,9 @@ final class Reporter {
     private int reportedPauses;
     private int senderRepetitions;
     private long lastSentNanos;
+
+    /** Whether the next report must not wait for {@link #MIN_INTERVAL_NANOS}. */
+    private boolean isUrgent;
 
     Reporter(int nodeId, long startNanos, HostTable hosts, ControlSender control, PauseDetector pauses) {
         this.nodeId = nodeId;
@@ -137,17 +143,32 @@ final class Reporter {
     }
 
     /**
-     * Schedules a report about a silent host once per round, and continuously when its silence reaches the token
-     * timeout. Rounds are counted from a fixed origin, so that all silent hosts share one report.
+     * Schedules a report about a silent host once per round. Rounds are counted from a fixed origin, so that all silent
+     * hosts share one report. When the silence is long enough for an eviction, reports it immediately and then
+     * continuously, because the ring waits for the last member's report.
+     *
+     * @return the time until the immediate report is due, or {@link Long#MAX_VALUE} if that time has passed
      */
-    void repeatSilence(Host host, long now, long roundNanos) {
+    long repeatSilence(Host host, long now, long roundNanos) {
         Progress progress = progressOf(host);
         long tokenNanos = MILLISECONDS.toNanos(settings.tokenMillis());
         long silenceNanos = host.silence.runningNanos(now);
-        if ((silenceNanos >= tokenNanos && silenceNanos < tokenNanos * 4 / 3)
+        boolean isEvictable = silenceNanos >= evictionNanos();
+        isUrgent |= isEvictable && !progress.wasEvictable;
+        if ((isEvictable && (!progress.wasEvictable || silenceNanos < tokenNanos * 4 / 3))
                 || Math.floorDiv(now, roundNanos) != Math.floorDiv(progress.lastEntryNanos, roundNanos)) {
             progress.entryRepetitions = Math.max(1, progress.entryRepetitions);
         }
+        progress.wasEvictable = isEvictable;
+        return isEvictable ? Long.MAX_VALUE : evictionNanos() - silenceNanos;
+    }
+
+    /**
+     * Returns the shortest silence for which the ring evicts a member: the token timeout plus the ring's margin, rounded
+     * up to the milliseconds of a report.
+     */
+    private long evictionNanos() {
+        return MILLISECONDS.toNanos(settings.tokenMillis() + Math.max(settings.tokenMillis() / 60, 5) + 1);
     }
 
     /** Sends the reports that are due. Returns whether more are pending. */
@@ -156,7 +177,8 @@ final class Reporter {
             reportedPauses = pauses.count();
             senderRepetitions = REPETITIONS;
         }
-        if (isPending() && now - lastSentNanos >= MIN_INTERVAL_NANOS) {
+        if (isPending() && (isUrgent || now - lastSentNanos >= MIN_INTERVAL_NANOS)) {
+            isUrgent = false;
             lastSentNanos = now;
             sendPending(now);
         }

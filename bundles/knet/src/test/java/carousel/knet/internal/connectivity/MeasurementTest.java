@@ -129,6 +129,20 @@ class MeasurementTest {
         assertTrue(mesh.node(2).connectivity.reportedUnansweredNanos(1, 16) >= 3_000_000_000L);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 50, 100, 150})
+    void reportsASilenceAsSoonAsItJustifiesAnEviction(int phaseMillis) {
+        Mesh mesh = Mesh.started(5, 1);
+        mesh.run(phaseMillis);
+        mesh.drop = packet -> packet.touches(5);
+        mesh.runStalled(2000);
+        while (mesh.node(1).unansweredMillis(5) < 3075) {
+            mesh.node(1).connectivity.probeAll();
+            mesh.run(5);
+        }
+        assertTrue(mesh.node(2).connectivity.reportedUnansweredNanos(1, 5) >= 3_050_000_000L);
+    }
+
     private static long pingsSent(Mesh mesh, int peer) {
         return mesh.node(1).link(peer, 0).statistics().ping().txPackets();
     }
