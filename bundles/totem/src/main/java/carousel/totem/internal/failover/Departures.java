@@ -23,7 +23,9 @@ record Departures(
         NodeSet absent = peers.select(lost, id -> !context.members.contains(id));
         NodeSet silent = peers.select(absent, peers::isSilent);
         if (!peers.isMajority(lost)) {
-            silent.toList().forEach(this::evicted);
+            for (int i = 0; i < silent.size(); i++) {
+                evicted(silent.get(i));
+            }
             return false;
         }
         if (quarantine.isActive() || lost.allMatch(this::hasExited)) {
@@ -56,9 +58,8 @@ record Departures(
     }
 
     private void evicted(int nodeId) {
-        NodeSet observers = peers.select(
-                context.members,
-                id -> detector.reportsSilent(id, nodeId, peers.timing().responsiveNanos()));
+        NodeSet observers = detector.reportingSilence(
+                context.members, nodeId, peers.timing().responsiveNanos());
         faults.add(
                 nodeId,
                 Kind.UNRESPONSIVE,

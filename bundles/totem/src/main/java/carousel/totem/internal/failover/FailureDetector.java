@@ -79,11 +79,24 @@ final class FailureDetector {
     private boolean isConfirmedSilent(int suspect, NodeSet observers) {
         long limitNanos = evictionNanos(suspect);
         return peers.links().unansweredNanos(suspect) >= limitNanos
-                && observers.allMatch(observer -> reportsSilent(observer, suspect, limitNanos));
+                && reportingSilence(observers, suspect, limitNanos).size() == observers.size();
     }
 
-    /** Returns whether the peer {@code observer} recently reported the node as silent for at least {@code nanos}. */
-    boolean reportsSilent(int observer, int nodeId, long nanos) {
+    /**
+     * Returns the peers among {@code observers} that recently reported the node as silent for at least {@code nanos}.
+     * This code first runs at an eviction, which the linking of a lambda would delay by milliseconds.
+     */
+    NodeSet reportingSilence(NodeSet observers, int nodeId, long nanos) {
+        NodeSet reporting = new NodeSet();
+        for (int i = 0; i < observers.size(); i++) {
+            if (observers.get(i) != context.nodeId && reportsSilent(observers.get(i), nodeId, nanos)) {
+                reporting.add(observers.get(i));
+            }
+        }
+        return reporting;
+    }
+
+    private boolean reportsSilent(int observer, int nodeId, long nanos) {
         Connectivity links = peers.links();
         return links.reportAgeNanos(observer, nodeId) < peers.timing().responsiveNanos()
                 && links.reportedUnansweredNanos(observer, nodeId) >= nanos;

@@ -8,7 +8,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -40,7 +39,7 @@ final class FaultLog {
             recent.removeFirst();
         }
         recent.addLast(new Entry(++total, nodeId, kind, evidence, context.loop.nanoTime()));
-        counts.merge(kind, 1L, Long::sum);
+        counts.put(kind, counts.getOrDefault(kind, 0L) + 1);
     }
 
     List<NodeFault> recent() {
@@ -59,8 +58,10 @@ final class FaultLog {
         return Map.copyOf(counts);
     }
 
+    /** Formats a duration as in "3.5 s". The first use of {@link String#format} would delay the new ring's token. */
     static String seconds(long nanos) {
-        return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+        long tenths = Math.round(nanos / 1e8);
+        return tenths / 10 + "." + tenths % 10 + " s";
     }
 
     static String nodes(NodeSet nodes) {

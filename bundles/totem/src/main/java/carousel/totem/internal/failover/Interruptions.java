@@ -55,7 +55,12 @@ final class Interruptions {
 
     /** Returns whether a path was interrupted again before it had recovered, which a single outage cannot explain. */
     boolean isAnyRepeated() {
-        return seriesByNodeId.values().stream().anyMatch(series -> series.count > 1);
+        for (Series series : seriesByNodeId.values()) {
+            if (series.count > 1) {
+                return true;
+            }
+        }
+        return false;
     }
 
     void clear() {

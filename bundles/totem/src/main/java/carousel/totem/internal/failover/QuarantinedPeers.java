@@ -50,9 +50,11 @@ final class QuarantinedPeers {
                 }
             }
         }
-        current.values().stream()
-                .filter(node -> !quarantined.containsKey(node.nodeId()))
-                .forEach(this::logQuarantine);
+        for (QuarantinedNode node : current.values()) {
+            if (!quarantined.containsKey(node.nodeId())) {
+                logQuarantine(node);
+            }
+        }
         quarantined = current;
     }
 
