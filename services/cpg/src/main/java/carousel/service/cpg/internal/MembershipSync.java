@@ -20,6 +20,9 @@ import java.util.TreeSet;
  * Synchronises the process groups after a ring change. Every node sends the nodes that it lost (down list) and its
  * group members (join lists). When all lists have arrived, {@link #activate} updates the groups to match (services
  * reference 2.4). Use it on the event loop only.
+ *
+ * <p>The code for a group's members first runs in a failover, because no group exists when the node starts. It uses
+ * loops, because the JVM needs about a millisecond to link each lambda.
  */
 final class MembershipSync {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -94,8 +97,11 @@ final class MembershipSync {
                 return false;
             }
             List<CpgMessages.GroupProcess> own = new ArrayList<>();
-            groups.forEach(group -> group.sessions()
-                    .forEach(session -> own.add(new CpgMessages.GroupProcess(session.processId(), session.name()))));
+            groups.forEach(group -> {
+                for (Session session : group.sessions()) {
+                    own.add(new CpgMessages.GroupProcess(session.processId(), session.name()));
+                }
+            });
             unsent.clear();
             enqueue(service.nodeId(), own);
             relay.listed().forEach(this::enqueue);
@@ -138,7 +144,12 @@ final class MembershipSync {
     }
 
     private ListedMembers listedIn(GroupName group) {
-        return joinLists.computeIfAbsent(group, unused -> new ListedMembers());
+        ListedMembers listed = joinLists.get(group);
+        if (listed == null) {
+            listed = new ListedMembers();
+            joinLists.put(group, listed);
+        }
+        return listed;
     }
 
     void abort() {
@@ -163,7 +174,11 @@ final class MembershipSync {
         activated = members;
         activatedRing = ring;
         left.clear();
-        groups.forEach(group -> group.sessions().forEach(this::notifyRing));
+        groups.forEach(group -> {
+            for (Session session : group.sessions()) {
+                notifyRing(session);
+            }
+        });
         service.ringTrackers().forEach(tracker -> tracker.notifyListener(activatedRing, activated));
         abort();
     }
@@ -205,10 +220,12 @@ final class MembershipSync {
 
     private void addListedProcesses(GroupName name, ListedMembers listed) {
         Group group = groups.getOrCreate(name);
-        List<GroupMember> joined = listed.list().stream()
-                .filter(member ->
-                        member.nodeId() != service.nodeId() && !group.members().contains(member))
-                .toList();
+        List<GroupMember> joined = new ArrayList<>();
+        for (GroupMember member : listed.list()) {
+            if (member.nodeId() != service.nodeId() && !group.members().contains(member)) {
+                joined.add(member);
+            }
+        }
         if (!joined.isEmpty()) {
             group.members().addAll(joined);
             group.announce(List.of(), List.copyOf(CpgService.changes(joined, Reason.NODEUP)));

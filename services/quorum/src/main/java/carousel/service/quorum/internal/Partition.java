@@ -1,6 +1,5 @@
 package carousel.service.quorum.internal;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,10 +41,14 @@ final class Partition {
         return previous.size() - members.size();
     }
 
-    /** Records the lowest and highest member id while quorate. The tie breaker uses them in a later even split. */
-    void quorate(Collection<Integer> counted) {
-        lowestOfQuorate = counted.stream().mapToInt(Integer::intValue).min().orElse(NONE);
-        highestOfQuorate = counted.stream().mapToInt(Integer::intValue).max().orElse(NONE);
+    /**
+     * Records the lowest and highest member id while quorate. The tie breaker uses them in a later even split.
+     *
+     * @param counted the members, sorted by node id
+     */
+    void quorate(List<Voter> counted) {
+        lowestOfQuorate = counted.isEmpty() ? NONE : counted.get(0).nodeId;
+        highestOfQuorate = counted.isEmpty() ? NONE : counted.get(counted.size() - 1).nodeId;
     }
 
     /** Returns the lowest node id of the last quorate partition, or 0 if this node has never been quorate. */

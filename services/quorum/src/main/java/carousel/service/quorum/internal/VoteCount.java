@@ -4,6 +4,7 @@ import carousel.api.config.QuorumConfiguration.TieBreakerNode;
 import carousel.api.log.Priority;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.totem.RingId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -167,7 +168,7 @@ final class VoteCount {
         voter.expectedVotes =
                 voter.has(VoterFlags.QUORATE) || rules.start().tracking() ? expectedVotes : own.expectedVotes;
         checkLastManStanding(voter);
-        if (isNew || voter.has(VoterFlags.FIRST) || !voter.values().equals(before)) {
+        if (isNew || voter.has(VoterFlags.FIRST) || voter.hasChangedSince(before)) {
             recalculate(isLeaving ? Reason.LEFT : isAuthoritative ? Reason.RECONFIGURED : Reason.NODE_INFO);
         }
         if (voter.has(VoterFlags.QUORATE) && !voter.has(VoterFlags.WAIT_FOR_ALL_STATUS)) {
@@ -267,8 +268,16 @@ final class VoteCount {
 
     // ---- counting
 
+    // A ring change causes one count per member while the code is still interpreted, where streams are slow.
+
     private List<Voter> members() {
-        return voters.values().stream().filter(Voter::isMember).toList();
+        List<Voter> members = new ArrayList<>(voters.size());
+        for (Voter voter : voters.values()) {
+            if (voter.isMember()) {
+                members.add(voter);
+            }
+        }
+        return members;
     }
 
     private boolean isCounted(int nodeId) {
@@ -277,7 +286,11 @@ final class VoteCount {
     }
 
     private long memberVotes() {
-        return members().stream().mapToLong(voter -> voter.votes).sum();
+        long sum = 0;
+        for (Voter voter : voters.values()) {
+            sum += voter.isMember() ? voter.votes : 0;
+        }
+        return sum;
     }
 
     /** Returns the members' votes, plus those of the device if it votes for this node. */
@@ -291,7 +304,11 @@ final class VoteCount {
 
     /** Returns the highest expected votes of any member. */
     long highestExpected() {
-        return members().stream().mapToLong(voter -> voter.expectedVotes).max().orElse(0);
+        long highest = 0;
+        for (Voter voter : voters.values()) {
+            highest = voter.isMember() ? Math.max(highest, voter.expectedVotes) : highest;
+        }
+        return highest;
     }
 
     private void recalculate(Reason reason) {
@@ -346,7 +363,7 @@ final class VoteCount {
         }
         boolean enough = total >= quorum;
         if (enough) {
-            partition.quorate(members().stream().map(voter -> voter.nodeId).toList());
+            partition.quorate(members());
         }
         boolean decision = enough || winsTie(total) || (masterWins && hasMasterDeviceVote());
         if (rules.waitForAll()) {

@@ -41,6 +41,14 @@ final class Voter {
         return new Values(state, votes, expectedVotes, flags);
     }
 
+    /** Compares the fields itself, because the JVM needs milliseconds to link a record's {@code equals} at first use. */
+    boolean hasChangedSince(Values before) {
+        return state != before.state
+                || votes != before.votes
+                || expectedVotes != before.expectedVotes
+                || flags != before.flags;
+    }
+
     record Values(NodeVotes.State state, long votes, long expectedVotes, int flags) {}
 
     NodeVotes snapshot() {
