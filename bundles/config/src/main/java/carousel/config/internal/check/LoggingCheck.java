@@ -67,8 +67,8 @@ final class LoggingCheck {
     }
 
     /**
-     * Returns the names of the configured subsystems. Every section stores at least its {@code subsys} key. Names that
-     * contain a dot are ignored.
+     * Returns the names of the configured subsystems, except names that contain a dot. The names are taken from the
+     * keys, which finds them all because each {@code logger_subsys} section has at least the key {@code subsys}.
      */
     private SortedSet<String> subsystemNames() {
         SortedSet<String> names = new TreeSet<>();

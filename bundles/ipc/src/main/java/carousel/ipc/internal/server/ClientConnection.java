@@ -63,7 +63,10 @@ final class ClientConnection implements IpcClient, Channels.Listener {
      */
     private static final int MAX_SENDER_BACKLOG_BYTES = 256 << 10;
 
-    /** A longer request may leave too little space in its channel for a fragment of a long message. */
+    /**
+     * A request above this size is removed from its channel before the response is sent. Otherwise the client could
+     * find too little space for its next request, and libcpg would then sleep for 10 ms.
+     */
     private static final int MAX_SHORT_REQUEST_BYTES = 4096;
 
     private static final int ID = 0;

@@ -73,7 +73,7 @@ public record FailoverTiming(long tokenNanos, long evictionNanos, boolean isActi
         return tokenNanos / 6;
     }
 
-    /** Returns how long after a pause a node is not trusted to judge the paths of other nodes (9 s). */
+    /** Returns how long after a pause of its process a node does not count as a witness against other nodes (9 s). */
     long pauseMemoryNanos() {
         return 3 * tokenNanos;
     }

@@ -41,8 +41,8 @@ final class FailureDetector {
 
     /**
      * Returns the candidates to evict now: either all unresponsive ones or none (protocol rule U-2). Evicting only some
-     * would be unsafe. An unresponsive member that stayed would adopt this node's list of failed nodes, although it may
-     * still reach those nodes.
+     * would be unsafe, because an unresponsive member may still be running. If it were not evicted, it would adopt this
+     * node's list of failed nodes, and so drop nodes that it can still reach.
      */
     NodeSet failed(NodeSet candidates, boolean isTokenOverdue) {
         NodeSet suspects =
@@ -84,7 +84,7 @@ final class FailureDetector {
 
     /**
      * Returns the peers among {@code observers} that recently reported the node as silent for at least {@code nanos}.
-     * This code first runs at an eviction, which the linking of a lambda would delay by milliseconds.
+     * It uses no lambda, because the JVM takes milliseconds to link one, which would delay the first eviction.
      */
     NodeSet reportingSilence(NodeSet observers, int nodeId, long nanos) {
         NodeSet reporting = new NodeSet();

@@ -272,8 +272,8 @@ final class Supervisor implements ChildAcceptor {
     List<Handover> handOver() {
         List<Handover> handovers = new ArrayList<>();
         applications.forEach((name, application) -> {
-            // Mark an application that is being replaced or removed as configured, so that the next supervisor replaces
-            // or removes it according to corosync.conf.
+            // The next supervisor checks an application against corosync.conf only if this flag is set. It is also set
+            // during a replacement or removal, so that the next supervisor completes that change.
             boolean isConfigured = configured.contains(name) || successors.containsKey(name);
             handovers.add(new Handover(
                     name, ApplicationKeys.of(application.settings()), isConfigured, application.handOver()));
