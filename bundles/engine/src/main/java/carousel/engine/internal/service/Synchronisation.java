@@ -115,9 +115,11 @@ public final class Synchronisation {
         mergedServices.clear();
         for (ClusterService service :
                 localServices.headMap(ServiceTable.FIRST_LOCAL_SLOT).values()) {
-            if (service.needsBarrier()) {
-                mergedServices.add(service.id());
-            }
+            ServiceTable.guarded(service, s -> {
+                if (s.needsBarrier()) {
+                    mergedServices.add(s.id());
+                }
+            });
         }
         phase = Phase.SERVICE_BUILD;
         warningTimer.start(TimeUnit.SECONDS.toNanos(WARNING_INTERVAL_SECONDS));
