@@ -12,16 +12,21 @@ final class Activity {
 
     private int highSeq;
     private int visitsWithoutMessage = IDLE_VISITS;
+    private boolean hadMessageAtPreviousVisit;
 
     /** Records a token visit, at which {@code newHighSeq} is the highest sequence number known to this node. */
     void visited(int newHighSeq) {
+        hadMessageAtPreviousVisit = visitsWithoutMessage == 0;
         visitsWithoutMessage = newHighSeq == highSeq ? Math.min(visitsWithoutMessage + 1, IDLE_VISITS) : 0;
         highSeq = newHighSeq;
     }
 
-    /** Returns whether the members that receive this node's token will expect the next one soon. */
+    /**
+     * Returns whether all other members expect the token soon. One visit with a new message is not enough, because a
+     * member that was cut off just before that message still assumes an idle ring.
+     */
     boolean doOthersExpectTokenSoon() {
-        return visitsWithoutMessage == 0;
+        return visitsWithoutMessage == 0 && hadMessageAtPreviousVisit;
     }
 
     /** Returns whether the next member that holds the token will hold it only briefly. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.FailoverStatus;
+import carousel.api.totem.MessageGroup;
 import carousel.api.totem.NodeFault;
 import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
@@ -31,6 +32,11 @@ class FailoverTest {
         return cluster.node(observer).totem.failoverStatus().quarantined().stream()
                 .map(QuarantinedNode::nodeId)
                 .toList();
+    }
+
+    private static void send(TestCluster cluster, int sender) {
+        ByteBuffer header = ByteBuffer.allocate(0);
+        assertTrue(cluster.node(sender).totem.multicast(MessageGroup.EXECUTIVE, header, ByteBuffer.allocate(8)));
     }
 
     /** Cuts a node off until it is evicted, and reconnects it. */
@@ -66,6 +72,30 @@ class FailoverTest {
         NodeFault fault = cluster.node(2).totem.failoverStatus().recentFaults().get(0);
         assertEquals(List.of(victim, NodeFault.Kind.UNRESPONSIVE), List.of(fault.nodeId(), fault.kind()));
         assertTrue(fault.evidence().contains("as confirmed by nodes"), fault.evidence());
+    }
+
+    /** Returns how long node 1 takes to evict node 2, which is cut off just after it has passed the token to node 3. */
+    private static long evictionMillisAfterMessages(int earlierMessages) {
+        TestCluster cluster = new TestCluster(3);
+        List.of(1, 2, 3).forEach(id -> cluster.node(id).totem.setTokenParking(true));
+        cluster.runMillis(3000);
+        send(cluster, 2); // the token now waits at node 2
+        cluster.runMillis(3000);
+        for (int i = 0; i < earlierMessages; i++) {
+            send(cluster, 2);
+            cluster.runMillis(50);
+        }
+        send(cluster, 3);
+        cluster.runMillis(2);
+        cluster.node(2).isCut = true;
+        return cluster.millisUntilSize(1, 2);
+    }
+
+    /** After an idle period, the victim has seen no message, so it starts to probe only after the long idle limit. */
+    @Test
+    void U9_onlySteadyTrafficShortensTheEviction() {
+        assertBetween(3000 + 714, 4000, evictionMillisAfterMessages(0));
+        assertBetween(3000 + 300, 3500, evictionMillisAfterMessages(20));
     }
 
     @Test
