@@ -1,6 +1,7 @@
 package carousel.launcher;
 
 import carousel.launcher.archive.ClassArchive;
+import carousel.launcher.archive.SavedManifests;
 import carousel.launcher.archive.SavedResolution;
 import carousel.launcher.archive.SharedClasses;
 import carousel.launcher.archive.Training;
@@ -77,7 +78,8 @@ final class StandaloneFramework {
         Path work = stateDirectory.workDirectory();
         Map<String, String> properties = settings.frameworkProperties(work);
         Path prepared = settings.preparedCache();
-        if (prepared == null || !PreparedCache.restore(prepared, NodeSettings.cache(work))) {
+        boolean isRestored = prepared != null && PreparedCache.restore(prepared, NodeSettings.cache(work));
+        if (!isRestored) {
             properties.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
         }
         Signatures signatures = Signatures.of(properties);
@@ -86,7 +88,12 @@ final class StandaloneFramework {
         StandaloneFramework node = new StandaloneFramework(
                 stateDirectory, factory.newFramework(shared.configure(properties)), archive, loadAwareNanos);
         try {
+            SavedManifests manifests = new SavedManifests(node.framework);
+            if (isRestored) {
+                manifests.offer(NodeSettings.cache(work));
+            }
             node.framework.init(node::frameworkEvent);
+            int reusedManifests = manifests.complete();
             BundleContext context = node.framework.getBundleContext();
             context.addFrameworkListener(node::frameworkEvent);
             node.readiness.watch(context);
@@ -119,10 +126,11 @@ final class StandaloneFramework {
             node.framework.start();
             node.framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> {
                 LOGGER.info(
-                        "framework up with {} bundles in {} ms{}",
+                        "framework up with {} bundles in {} ms{}{}",
                         context.getBundles().length,
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos),
-                        resolution.isReused() ? ", using the saved resolution" : "");
+                        resolution.isReused() ? ", using the saved resolution" : "",
+                        reusedManifests > 0 ? ", with " + reusedManifests + " saved manifests" : "");
                 node.exitIfNoEngine(exit, bundles);
             });
         } catch (BundleException e) {

@@ -79,7 +79,8 @@ public final class SavedResolution {
         return false;
     }
 
-    private static Method method(Object target, String name, Class<?>... parameters) throws NoSuchMethodException {
+    /** Returns an accessible method that the class of an object declares. */
+    static Method method(Object target, String name, Class<?>... parameters) throws NoSuchMethodException {
         Method method = target.getClass().getDeclaredMethod(name, parameters);
         method.setAccessible(true);
         return method;

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.zip.CRC32;
 import org.apache.felix.framework.BundleRevisionImpl;
 import org.apache.felix.framework.wiring.BundleWireImpl;
 import org.osgi.framework.Bundle;
@@ -120,7 +119,7 @@ final class WireTable {
                 write(out, revisions, wire.getProvider());
             }
         }
-        out.writeLong(checksum(bytes.toByteArray(), bytes.size()));
+        out.writeLong(ValueTable.checksum(bytes.toByteArray(), bytes.size()));
         return bytes.toByteArray();
     }
 
@@ -131,7 +130,7 @@ final class WireTable {
      */
     Map<BundleRevision, List<BundleWire>> decode(byte[] bytes) throws IOException {
         int length = bytes.length - Long.BYTES;
-        if (length < 0 || ByteBuffer.wrap(bytes).getLong(length) != checksum(bytes, length)) {
+        if (length < 0 || ByteBuffer.wrap(bytes).getLong(length) != ValueTable.checksum(bytes, length)) {
             throw new IOException("the file is damaged");
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, 0, length));
@@ -176,11 +175,5 @@ final class WireTable {
             throw new IOException("the file does not match the manifests");
         }
         return list.get(position);
-    }
-
-    private static long checksum(byte[] bytes, int length) {
-        CRC32 crc = new CRC32();
-        crc.update(bytes, 0, length);
-        return crc.getValue();
     }
 }
