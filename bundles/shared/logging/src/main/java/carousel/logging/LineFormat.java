@@ -3,9 +3,8 @@ package carousel.logging;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,23 +18,17 @@ import org.jspecify.annotations.Nullable;
  */
 public record LineFormat(Time time, String process, boolean fileLine, boolean functionName) {
     private static final int SUBSYSTEM_WIDTH = 6;
+    private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
+    private static final ZoneId ZONE = ZoneId.systemDefault();
 
     /** The precision of the timestamp, set by {@code logging.timestamp}. */
     public enum Time {
         /** No timestamp. */
-        OFF(null),
+        OFF,
         /** A timestamp with seconds. */
-        SECONDS("MMM dd HH:mm:ss"),
+        SECONDS,
         /** A timestamp with milliseconds. */
-        HIGH_RESOLUTION("MMM dd HH:mm:ss.SSS");
-
-        private final @Nullable DateTimeFormatter formatter;
-
-        Time(@Nullable String pattern) {
-            formatter = pattern == null
-                    ? null
-                    : DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).withZone(ZoneId.systemDefault());
-        }
+        HIGH_RESOLUTION
     }
 
     /** The default format for standard error. */
@@ -43,9 +36,8 @@ public record LineFormat(Time time, String process, boolean fileLine, boolean fu
 
     /** Appends the whole line with its terminator, followed by the stack trace if the line has an exception. */
     public void append(StringBuilder target, LogLine line) {
-        if (time.formatter != null) {
-            time.formatter.formatTo(Instant.ofEpochMilli(line.epochMillis()), target);
-            target.append(' ');
+        if (time != Time.OFF) {
+            appendTime(target, line.epochMillis());
         }
         if (!process.isEmpty()) {
             target.append(process).append(' ');
@@ -58,6 +50,26 @@ public record LineFormat(Time time, String process, boolean fileLine, boolean fu
             line.failure().printStackTrace(new PrintWriter(stack));
             target.append(stack);
         }
+    }
+
+    /** Appends a time like {@code Nov 06 11:31:58.307}. A DateTimeFormatter would load locale data at every start. */
+    private void appendTime(StringBuilder target, long epochMillis) {
+        LocalDateTime local = LocalDateTime.ofInstant(Instant.ofEpochMilli(epochMillis), ZONE);
+        int monthEnd = 3 * local.getMonthValue();
+        target.append(MONTHS, monthEnd - 3, monthEnd);
+        appendTwoDigits(target.append(' '), local.getDayOfMonth());
+        appendTwoDigits(target.append(' '), local.getHour());
+        appendTwoDigits(target.append(':'), local.getMinute());
+        appendTwoDigits(target.append(':'), local.getSecond());
+        if (time == Time.HIGH_RESOLUTION) {
+            int millis = Math.floorMod(epochMillis, 1000);
+            appendTwoDigits(target.append('.').append(millis / 100), millis % 100);
+        }
+        target.append(' ');
+    }
+
+    private static void appendTwoDigits(StringBuilder target, int number) {
+        target.append(number / 10).append(number % 10);
     }
 
     /** Appends the part that syslog receives: subsystem, caller and message, without a line terminator. */

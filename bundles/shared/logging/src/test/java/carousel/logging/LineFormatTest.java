@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.logging.LineFormat.Time;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +50,16 @@ class LineFormatTest {
     void includesConfiguredFields(Time time, boolean file, boolean fileLine, boolean functionName, String expected) {
         LineFormat format = new LineFormat(time, file ? PROCESS : "", fileLine, functionName);
         assertEquals(expected + "\n", format(format, line(LogPriority.NOTICE, "starting up", null)));
+    }
+
+    @Test
+    void formatsEveryTimeAsTheJdkDoes() {
+        DateTimeFormatter expected = DateTimeFormatter.ofPattern("MMM dd HH:mm:ss.SSS ", Locale.ENGLISH)
+                .withZone(ZoneId.systemDefault());
+        new Random(1).longs(2000, -(1L << 40), 1L << 42).forEach(millis -> {
+            String line = format(LineFormat.DEFAULT, new LogLine(millis, LogPriority.INFO, "MAIN", "", null, CALLER));
+            assertEquals(expected.format(Instant.ofEpochMilli(millis)), line.substring(0, line.indexOf("info")));
+        });
     }
 
     @ParameterizedTest

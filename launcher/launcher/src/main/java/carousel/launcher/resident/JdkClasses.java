@@ -26,6 +26,8 @@ final class JdkClasses {
             "java/nio/charset",
             "java/nio/file",
             "java/nio/file/attribute",
+            "java/time/format",
+            "java/time/temporal",
             "java/util",
             "java/util/concurrent",
             "java/util/concurrent/atomic",
