@@ -26,3 +26,12 @@ find_bundle() {
         fi
     done
 }
+
+# changed_jars FILE: prints the paths in lib and bundles whose status has changed since FILE was written. It follows
+# symbolic links. A replaced link shows as a change of its directory, unless lib or bundles is itself the link.
+changed_jars() {
+    if [ -L "$home/lib" ] || [ -L "$home/bundles" ]; then
+        find "$home/lib" "$home/bundles" -prune -type l -cnewer "$1" || return
+    fi
+    find -L "$home/lib" "$home/bundles" -cnewer "$1"
+}
