@@ -7,6 +7,7 @@ import carousel.api.sam.Health;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,12 +83,22 @@ public final class LocalHost implements Host {
     }
 
     private void unpack(String resource, String name) throws IOException {
-        try (InputStream content = LocalHost.class.getResourceAsStream(resource)) {
+        try (InputStream content = open(resource)) {
             if (content == null) {
                 throw new IOException("the bundle has no " + resource);
             }
             StateFiles.update(directory.resolve(name), content.readAllBytes());
         }
+    }
+
+    /**
+     * Opens a file of this bundle. A class from the class archive would look for it in {@code classes.jar}, which an
+     * upgrade may have replaced since the node started. Without a framework, the class path has the file.
+     */
+    private static @Nullable InputStream open(String resource) throws IOException {
+        Bundle bundle = FrameworkUtil.getBundle(LocalHost.class);
+        URL entry = bundle == null ? null : bundle.getEntry(resource);
+        return entry == null ? LocalHost.class.getResourceAsStream(resource) : entry.openStream();
     }
 
     public Path directory() {
