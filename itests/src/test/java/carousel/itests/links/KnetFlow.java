@@ -13,7 +13,13 @@ import java.util.function.Supplier;
 /** A continuous stream of messages from one host of a pair, and the messages that have arrived so far. */
 final class KnetFlow {
     private static final int INTERVAL_MICROS = 1000;
-    private static final int BYTES = 700;
+
+    /**
+     * Below the minimum MTU, which applies for a moment after a link change. Both implementations discard a fragmented
+     * message if another link is read far ahead of it, as happens with round robin on a busy machine.
+     */
+    private static final int BYTES = 400;
+
     private static final int CHECKED_MESSAGES = 100;
 
     private final Supplier<Long> position;
