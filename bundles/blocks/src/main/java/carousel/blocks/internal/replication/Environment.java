@@ -1,0 +1,24 @@
+package carousel.blocks.internal.replication;
+
+import java.util.concurrent.Executor;
+
+/** The threads, clocks, randomness and memory of a replica. A simulation replaces them. */
+public interface Environment {
+    /** Returns an executor that runs tasks one at a time and in order. It holds no thread while it is idle. */
+    Executor newSerialExecutor(String name);
+
+    /** Runs a task after a delay. The task must not block. */
+    void schedule(long delayMillis, Runnable task);
+
+    /** Returns a monotonic time. */
+    long monotonicMillis();
+
+    /** Returns the time since 1970. */
+    long wallClockMillis();
+
+    /** Returns a positive number that no other call returns, on any member. */
+    long uniqueNumber();
+
+    /** Returns the size of the heap, from which the limits of the log and the queues are derived. */
+    long heapBytes();
+}

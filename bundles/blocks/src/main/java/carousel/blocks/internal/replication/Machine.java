@@ -1,0 +1,40 @@
+package carousel.blocks.internal.replication;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The deterministic state that a {@link Replica} replicates. All methods, including those of {@link Restore}, are
+ * called one at a time on a thread that does nothing else, and with no lock held. A call that blocks delays only this
+ * member. A call that throws makes this member leave the group, except as described for {@link #apply}.
+ */
+public interface Machine extends Snapshots {
+    /**
+     * Applies a committed command. A runtime exception must occur on all members alike; it fails the sender's future.
+     *
+     * @param sender a member of the latest {@link #membersChanged} call
+     * @param stamp unique and increasing, so it can serve as a fencing token
+     * @param command read-only; the machine may keep it
+     * @return the result for the sender
+     */
+    byte[] apply(Member sender, long stamp, ByteBuffer command);
+
+    /**
+     * Reports the members after some have joined or departed. This is a replicated event. A departed incarnation never
+     * returns, and none of its commands is applied afterwards.
+     *
+     * @param members in ascending order of their addresses
+     */
+    void membersChanged(List<Member> members, long stamp);
+
+    /**
+     * Reports that this member is up to date and part of a majority. This event is local. A change of the leader does
+     * not interrupt availability.
+     *
+     * @param self the same as in the previous call if the group has not removed this member in the meantime
+     */
+    void available(Member self);
+
+    /** Reports the end of availability, also when the replica closes or fails. This event is local. */
+    void unavailable();
+}

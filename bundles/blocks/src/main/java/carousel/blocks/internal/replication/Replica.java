@@ -1,0 +1,57 @@
+package carousel.blocks.internal.replication;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One member's copy of a replicated {@link Machine}. Thread-safe, and no method blocks. Futures complete on the
+ * executor of the settings, and all except those of {@link #ready} and {@link #closed} do so within the timeout. They
+ * fail with a {@link ReplicationException}.
+ */
+public interface Replica extends AutoCloseable {
+    /** The maximum size of a command. */
+    int MAX_COMMAND_BYTES = 1 << 20;
+
+    /** The maximum number of pending operations. Pending commands are also limited to 1/8 of the heap. */
+    int MAX_PENDING = 10_000;
+
+    /**
+     * Submits a command. The commands of one member are applied in the order of submission, each at most once.
+     *
+     * @param command its remaining bytes are copied
+     * @return the result of {@link Machine#apply} on this member, or the runtime exception that it threw
+     */
+    CompletableFuture<byte[]> submit(ByteBuffer command);
+
+    /**
+     * Returns a future that completes when the local machine has applied every command that completed on any member
+     * before this call. A local read after that is linearizable.
+     */
+    CompletableFuture<Void> readBarrier();
+
+    /** Returns a future that completes after {@link Machine#available}, and fails if the member leaves first. */
+    CompletableFuture<Void> ready();
+
+    /**
+     * Makes a node a voter, as soon as a member on that node has caught up. Succeeds if the node is a voter already.
+     */
+    CompletableFuture<Void> addVoter(int nodeId);
+
+    /** Removes a voter. A member on that node continues without a vote. Succeeds if the node is no voter. */
+    CompletableFuture<Void> removeVoter(int nodeId);
+
+    /**
+     * Continues with the newest state among the reachable members, and accepts that acknowledged commands may be lost.
+     * Members must run on a majority of the voters' nodes. Does nothing if the group is available.
+     */
+    CompletableFuture<Void> continueAfterLoss();
+
+    ReplicaStatus status();
+
+    /** Leaves the group and fails the pending operations. */
+    @Override
+    void close();
+
+    /** Returns a future that completes when the member has left, for any reason, and has closed its store. */
+    CompletableFuture<Void> closed();
+}

@@ -1,0 +1,52 @@
+package carousel.blocks.internal.replication;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member's view of its group, for health checks and metrics.
+ *
+ * @param reason explains the state in full sentences, and what to do about it
+ * @param conflict describes members of the group that have an unrelated state or protocol, or null if there are none
+ * @param self this member, or null while the group has not admitted it
+ * @param voters the node ids of the voters
+ * @param presentVoters the voters that are reachable and count toward the majority
+ * @param leader the node id of the leader, or 0 if there is none
+ * @param logBytes the heap that the log occupies
+ */
+public record ReplicaStatus(
+        State state,
+        String reason,
+        @Nullable String conflict,
+        @Nullable Member self,
+        List<Integer> voters,
+        List<Integer> presentVoters,
+        int leader,
+        long term,
+        long commitIndex,
+        long appliedIndex,
+        int pendingCommands,
+        long logBytes) {
+    /** Whether a member serves requests, and why not. */
+    public enum State {
+        /** The member is starting or catching up. Operations wait. */
+        JOINING,
+        AVAILABLE,
+        /** Too few voters are reachable. Operations fail immediately. */
+        NO_MAJORITY,
+        /** Too many voters have lost their state. Operations fail until {@link Replica#continueAfterLoss}. */
+        STATE_LOST,
+        /** Other members serve a state that was founded separately. Operations fail immediately. */
+        CONFLICT,
+        /** The member's configuration contradicts the group's, so it has left. */
+        REJECTED,
+        /** The disk, the state machine or the group session failed, so the member has left. */
+        FAILED,
+        CLOSED;
+
+        /** Returns whether the member has left its group permanently. */
+        public boolean isFinal() {
+            return this == REJECTED || this == FAILED || this == CLOSED;
+        }
+    }
+}
