@@ -2,7 +2,10 @@ package carousel.api.maglev;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -30,10 +33,43 @@ public interface DataPlane {
      *
      * @param state the new state. If it has no addresses, the plane stops forwarding and releases its devices, links
      *     and memory
-     * @throws IOException if the state cannot be installed; the old state then remains in effect. The message is one
-     *     sentence that gives the cause and the remedy
+     * @throws IOException if the state cannot be installed. The plane should then stop handling packets, so that the
+     *     next plane gets them. The message is one sentence that gives the cause and the remedy
      */
     void install(ForwardingState state) throws IOException;
+
+    /**
+     * Compares the plane's devices, routes, programs and neighbours with those in the kernel, repairs the differences,
+     * and reports what the plane can forward now. The node calls this method after {@link #install}, when the network
+     * changes, and about once per second. It must be cheap if nothing has changed. It may block, and never runs
+     * concurrently with {@code install}.
+     *
+     * <p>The default implementation repairs nothing, and reports all addresses if {@link #isForwarding} is true.
+     *
+     * @param state the state of the last call of {@code install}
+     */
+    default PlaneStatus reconcile(ForwardingState state) {
+        if (!isForwarding()) {
+            return PlaneStatus.IDLE;
+        }
+        return new PlaneStatus(
+                List.of(),
+                state.addresses().stream().map(VirtualAddress::address).collect(Collectors.toSet()),
+                Set.of(),
+                List.of(),
+                state.settings().persistent());
+    }
+
+    /**
+     * Stops forwarding because the node stops. Unlike a state without addresses, this leaves in place what a backend on
+     * this host needs to serve the packets from other balancers. The default implementation installs such a state.
+     *
+     * @param state the state of the last call of {@link #install}
+     * @throws IOException if the plane cannot release its resources
+     */
+    default void stop(ForwardingState state) throws IOException {
+        install(new ForwardingState(state.epoch(), state.settings(), List.of(), state.pools(), state.balancers()));
+    }
 
     /**
      * Returns whether the plane forwards packets with its current state. For example, a plane that has no network

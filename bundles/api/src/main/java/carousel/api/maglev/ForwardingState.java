@@ -40,4 +40,17 @@ public record ForwardingState(
             }
         }
     }
+
+    /**
+     * Returns the pool that serves an address.
+     *
+     * @throws IllegalArgumentException if this state does not have the address's pool
+     */
+    public Pool poolOf(VirtualAddress address) {
+        Pool pool = pools.get(address.pool());
+        if (pool == null) {
+            throw new IllegalArgumentException("There is no pool " + address.pool() + ".");
+        }
+        return pool;
+    }
 }

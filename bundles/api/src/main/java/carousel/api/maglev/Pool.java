@@ -49,4 +49,9 @@ public record Pool(
     public @Nullable String lastResort() {
         return fallback;
     }
+
+    /** Returns whether the pool uses NAT. Planes without NAT leave the packets for its addresses alone. */
+    public boolean isTranslated() {
+        return !backends.isEmpty() && backends.get(0).encapsulation() == Backend.Encapsulation.NAT;
+    }
 }

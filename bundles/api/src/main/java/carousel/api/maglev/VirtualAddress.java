@@ -1,6 +1,7 @@
 package carousel.api.maglev;
 
 import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An address that clients connect to. A packet is matched against an exact entry first, then against an entry for any
@@ -11,10 +12,12 @@ import java.net.InetAddress;
  * @param protocol the IP protocol number, or 0 for any
  * @param port the destination port, or 0 for any
  * @param pool the name of the pool that serves this address
- * @param flowKey the packet fields that identify a flow
+ * @param flowKey the packet fields that select the backend of a new flow. Flows are always tracked by all five fields
  * @param connections whether flows are tracked; if not, the lookup table alone selects the backend
  * @param fragments whether fragments are forwarded
  * @param echo how pings are handled
+ * @param affinity keeps each client on one backend, or null. If set, the client's prefix is hashed instead of {@code
+ *     flowKey}
  */
 public record VirtualAddress(
         String name,
@@ -25,7 +28,21 @@ public record VirtualAddress(
         FlowKey flowKey,
         boolean connections,
         boolean fragments,
-        Echo echo) {
+        Echo echo,
+        @Nullable Affinity affinity) {
+    /** Creates an address without affinity. */
+    public VirtualAddress(
+            String name,
+            InetAddress address,
+            int protocol,
+            int port,
+            String pool,
+            FlowKey flowKey,
+            boolean connections,
+            boolean fragments,
+            Echo echo) {
+        this(name, address, protocol, port, pool, flowKey, connections, fragments, echo, null);
+    }
 
     /**
      * The packet fields that are hashed, in the order listed and as they appear on the wire. If the key includes ports

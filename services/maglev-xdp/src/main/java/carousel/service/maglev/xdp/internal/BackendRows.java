@@ -147,6 +147,7 @@ final class BackendRows {
             case IPIP -> 1;
             case GUE -> 2;
             case GUE_HEADER -> 3;
+            case DIRECT, NAT -> throw new IllegalArgumentException(encapsulation + " is not a tunnel.");
         };
     }
 
@@ -169,6 +170,7 @@ final class BackendRows {
             case IPIP -> 0;
             case GUE -> 8;
             case GUE_HEADER -> 12;
+            case DIRECT, NAT -> throw new IllegalArgumentException(backend.encapsulation() + " is not a tunnel.");
         };
         rows.put(at + ENCAPSULATION, code(backend.encapsulation()));
         rows.put(at + FAMILY, (byte) (isV4 ? EpochImage.FAMILY_V4 : EpochImage.FAMILY_V6));

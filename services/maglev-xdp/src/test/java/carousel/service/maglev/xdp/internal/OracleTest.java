@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +42,8 @@ class OracleTest {
     private static final int FLOWS = 300;
     private static final int SLOTS = 251;
     private static final int BACKENDS = 8;
-    private static final List<Encapsulation> ENCAPSULATIONS = List.of(Encapsulation.values());
+    private static final List<Encapsulation> ENCAPSULATIONS =
+            Stream.of(Encapsulation.values()).filter(Encapsulation::isTunnel).toList();
     private static final List<State> STATES =
             List.of(State.UP, State.UP, State.UP, State.UP, State.DRAINING, State.DOWN);
 

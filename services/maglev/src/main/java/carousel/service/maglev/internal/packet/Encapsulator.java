@@ -74,6 +74,7 @@ public final class Encapsulator {
             case IPIP -> 0;
             case GUE -> UDP_BYTES;
             case GUE_HEADER -> UDP_BYTES + GUE_HEADER_BYTES;
+            case DIRECT, NAT -> throw new IllegalArgumentException(kind + " is not a tunnel.");
         };
     }
 
