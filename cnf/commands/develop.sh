@@ -8,7 +8,7 @@ Builds everything and runs the unit tests and the essential integration tests.
 
   --all    also the other integration tests, such as mixed rings and packages on hosts with systemd; CI runs this
   --soak   as --all, and also the long tests: 1,000 satellites, 100 bundle swaps, adaptive failure detection
-           with real nodes, and further tests of reloads, TLS links and load balancers
+           with real nodes, and further variants of the tests of rings, reloads, links and load balancers
 
 A test is skipped if it needs root, Corosync daemons or another program that is missing. The last lines of the output
 give the reasons. Exit status: 0 all tests passed, 1 a test or the build failed, 2 usage error.

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Essential;
+import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.UnpackedNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -129,6 +130,7 @@ class DemoIT {
 
     /** Before full-screen mode, Ctrl-C is a signal, which the nodes ignore. */
     @Test
+    @Soak
     void ctrlCDuringStartupExitsCleanly() throws Exception {
         String output = interrupt("trap : INT; ", "starting three nodes");
         assertFalse(output.contains("carousel-demo: "), output);

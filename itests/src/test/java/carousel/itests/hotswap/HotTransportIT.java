@@ -10,6 +10,7 @@ import carousel.itests.configuration.ReloadRing;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Deployment;
 import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -164,6 +165,7 @@ class HotTransportIT {
 
     /** The host of a killed node refuses connections, so its peers need not wait for the token timeout. */
     @Test
+    @Soak
     void tcpLinksDetectAKilledNode() throws Exception {
         start();
         for (int id = 1; id <= NODES; id++) {

@@ -10,6 +10,7 @@ import carousel.itests.fixture.BundleVariant;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeBundles;
 import carousel.itests.fixture.ShellConnection;
+import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.UnencryptedPackets;
 import carousel.itests.fixture.traffic.GroupPeer;
 import carousel.itests.fixture.traffic.Traffic;
@@ -177,8 +178,18 @@ class SwapMatrixIT {
         }
     }
 
+    /** These bundles are swapped in the same way as the quorum service and the configuration bundle. */
     @ParameterizedTest
-    @EnumSource(value = SwapPart.class, mode = EnumSource.Mode.EXCLUDE, names = "CPG")
+    @Soak
+    @EnumSource(names = {"CMAP", "CFG", "SHELL"})
+    void similarPartIsSwappedUnderLoad(SwapPart part) throws Exception {
+        partIsSwappedUnderLoad(part);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"CPG", "CMAP", "CFG", "SHELL"})
     void partIsSwappedUnderLoad(SwapPart part) throws Exception {
         Jars jars = part.jars(directory);
         Path deploy = ring.node(NODE).deploy();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.SctpKernel;
+import carousel.itests.fixture.Soak;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,8 +33,14 @@ class SctpIT {
 
     /** Each test boots its own kernel, because together they would exceed the time limit of one. */
     @ParameterizedTest
-    @ValueSource(strings = {"sealedTrafficAndACut", "clearTrafficOverIpv6", "theBundleIsReplacedUnderLoad"})
+    @ValueSource(strings = {"sealedTrafficAndACut", "theBundleIsReplacedUnderLoad"})
     void formsARingWithADaemon(String scenario) throws Exception {
         assertTestsPass("method:" + SctpRing.class.getName() + "#" + scenario + "()", 1);
+    }
+
+    @Test
+    @Soak
+    void formsARingWithADaemonOverIpv6() throws Exception {
+        formsARingWithADaemon("clearTrafficOverIpv6");
     }
 }

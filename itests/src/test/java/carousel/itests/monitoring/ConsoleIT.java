@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Browser;
 import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.Soak;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -191,6 +192,7 @@ class ConsoleIT {
 
     /** Feeds one hour of views quickly. With {@code -Dcarousel.console.minutes=60}, uses real views in real time. */
     @Test
+    @Soak
     @Order(2)
     void pageDoesNotGrowInAnHour() throws Exception {
         String feed = """

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.TwinRings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dcarousel.quorum.lives=100} starts more often, {@code -Dcarousel.quorum.steps=30} does more after each start,
  * {@code -Dcarousel.quorum.seed=7} begins with another seed; a failure names its own.
  */
+@Soak
 class QuorumReloadIT {
     private static final int SCENARIOS = Integer.getInteger("carousel.quorum.lives", 1);
     private static final int STEPS = Integer.getInteger("carousel.quorum.steps", 4);

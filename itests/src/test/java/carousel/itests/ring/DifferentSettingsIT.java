@@ -8,6 +8,7 @@ import carousel.itests.configuration.ReloadRing;
 import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.traffic.GroupPeer;
 import carousel.itests.fixture.traffic.GroupTraffic;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a ring of a daemon (node 1) and two Carousel nodes (2, 3) whose settings differ where that is allowed. */
 @Alone
+@Soak
 class DifferentSettingsIT {
     /** The shortest valid key, counting its terminating zero byte. */
     private static final String KEY = "k".repeat(126) + "!";

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.traffic.GroupPeer;
 import carousel.itests.fixture.traffic.GroupTraffic;
 import carousel.itests.fixture.traffic.MessageLog;
@@ -102,6 +103,7 @@ class DuplicateNodeIdIT {
 
     /** The other nodes see a restart of node 3. The original stays alone until the duplicate stops. */
     @Test
+    @Soak
     void duplicateIdAndAddressReplacesOriginalUntilItStops() throws Exception {
         List<GroupPeer> peers = joinAll("taken");
         in(4, "ip", "addr", "add", "10.77.0.3/24", "dev", "l0");

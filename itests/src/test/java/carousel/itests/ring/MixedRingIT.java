@@ -9,6 +9,7 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.traffic.GroupPeer;
 import carousel.itests.fixture.traffic.MessageLog;
 import java.io.IOException;
@@ -73,10 +74,7 @@ class MixedRingIT {
             return Stream.of(
                     new Cell(2, 1, 3, "aes256/sha256", "nss", "zlib:6:200"),
                     new Cell(1, 2, 1, "aes256/sha256", "openssl", "lz4:1:200"),
-                    new Cell(2, 1, 1, "aes256/sha256", "openssl", "zlib:6:200"),
-                    new Cell(2, 1, 3, "none", "openssl", "lz4:1:200"),
-                    new Cell(1, 2, 1, "aes256/sha256", "nss", "none"),
-                    new Cell(1, 2, 3, "aes256/sha256", "openssl", "none"));
+                    new Cell(1, 2, 3, "none", "openssl", "none"));
         }
         List<Cell> all = new ArrayList<>();
         for (int real : new int[] {2, 1}) {
@@ -197,6 +195,7 @@ class MixedRingIT {
     }
 
     @Test
+    @Soak
     void oneDaemonAndTwoCarouselNodesSurviveAnyCrash() throws Exception {
         startAll(1, 2, "--links", "2");
         dieAndReturn(2, 1);

@@ -8,6 +8,7 @@ import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.RingLog;
+import carousel.itests.fixture.Soak;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the logs of a Carousel node (3) and a daemon (1) while another daemon (2) joins and leaves their ring. */
 @Alone
+@Soak
 class MixedRingLogIT {
     /** A link failure before this time would cause a ring change; see {@link ThreeNamespacesIT}. */
     private static final Duration LINK_SETTLING_TIME = Duration.ofSeconds(10);
