@@ -1,0 +1,165 @@
+package carousel.blocks.internal.storage;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A directory in the local file system. */
+final class LocalDirectory implements Directory {
+    private static final long ALMOST_FULL_BYTES = 1 << 20;
+
+    /** Java cannot open a directory on Windows, so it cannot sync one there. */
+    private static final boolean CAN_SYNC_DIRECTORIES =
+            !System.getProperty("os.name", "").startsWith("Windows");
+
+    private final Path path;
+    private @Nullable FileChannel jvmLock;
+    private @Nullable FileChannel processLock;
+
+    LocalDirectory(Path path) {
+        this.path = path.toAbsolutePath();
+    }
+
+    @Override
+    public boolean tryLock() throws IOException {
+        if (!Files.exists(path.resolve("lock"))) {
+            createDurably();
+        }
+        // Closing any descriptor of a file releases all POSIX locks of the process on that file. A second store in this
+        // JVM therefore must not even open "lock". The JVM's own lock table, which all class loaders share, stops it at
+        // the first file.
+        try {
+            jvmLock = FileChannel.open(path.resolve("lock.jvm"), CREATE, READ, WRITE);
+            if (jvmLock.tryLock(0, Long.MAX_VALUE, true) == null) {
+                return false;
+            }
+            processLock = FileChannel.open(path.resolve("lock"), CREATE, WRITE);
+            return processLock.tryLock() != null;
+        } catch (OverlappingFileLockException lockedInThisJvm) {
+            return false;
+        }
+    }
+
+    /** Syncs every ancestor that this process, or a predecessor that was killed, may have added a directory to. */
+    private void createDurably() throws IOException {
+        if (!Files.isDirectory(path)) {
+            Files.createDirectories(path);
+        }
+        for (Path parent = path.toRealPath().getParent();
+                parent != null && Files.isWritable(parent) && Files.isReadable(parent);
+                parent = parent.getParent()) {
+            sync(parent);
+        }
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Override
+    public long length(String name) throws IOException {
+        return Files.size(path.resolve(name));
+    }
+
+    @Override
+    public InputStream read(String name) throws IOException {
+        // A channel would keep a direct buffer of the size of the largest read for the life of the thread.
+        return new FileInputStream(path.resolve(name).toFile());
+    }
+
+    @Override
+    public WritableFile write(String name) throws IOException {
+        return new LocalFile(FileChannel.open(path.resolve(name), CREATE, WRITE));
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        Files.move(path.resolve(from), path.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        Files.deleteIfExists(path.resolve(name));
+    }
+
+    @Override
+    public void sync() throws IOException {
+        sync(path);
+    }
+
+    private static void sync(Path directory) throws IOException {
+        if (CAN_SYNC_DIRECTORIES) {
+            try (FileChannel channel = FileChannel.open(directory, READ)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    @Override
+    public boolean isFull() {
+        Path existing = path;
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        return existing.toFile().getUsableSpace() < ALMOST_FULL_BYTES;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            if (processLock != null) {
+                processLock.close();
+            }
+        } finally {
+            if (jvmLock != null) {
+                jvmLock.close();
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+
+    private record LocalFile(FileChannel channel) implements WritableFile {
+        @Override
+        public void write(long offset, ByteBuffer bytes) throws IOException {
+            long next = offset;
+            while (bytes.hasRemaining()) {
+                next += channel.write(bytes, next);
+            }
+        }
+
+        @Override
+        public void truncate(long length) throws IOException {
+            channel.truncate(length);
+        }
+
+        @Override
+        public void sync() throws IOException {
+            channel.force(false);
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package carousel.blocks.internal.storage;
+
+import static carousel.blocks.internal.storage.StoredState.OWNER;
+import static carousel.blocks.internal.storage.StoredState.SMALL;
+import static carousel.blocks.internal.storage.StoredState.bytes;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DiskStoreTest {
+    private static StoredState reopen(Path directory, String owner) throws IOException {
+        try (Store store = DiskStore.in(directory, owner)) {
+            return StoredState.open(store);
+        }
+    }
+
+    private static void assertRejected(Path directory, String owner, String reason) {
+        String message = String.valueOf(
+                assertThrows(IOException.class, () -> reopen(directory, owner)).getMessage());
+        assertTrue(message.startsWith("The data directory " + directory + " " + reason), message);
+    }
+
+    @Test
+    void createsTheDirectoryAndKeepsRecordsOfAnySize(@TempDir Path parent) throws IOException {
+        Path directory = parent.resolve("data/locks");
+        // The second record begins just before the end of the write buffer.
+        List<String> records = List.of("a".repeat(65_520), "", "b".repeat(300_000), "c");
+        try (Store store = DiskStore.in(directory, OWNER)) {
+            assertFalse(Files.exists(directory));
+            assertEquals(StoredState.EMPTY, StoredState.open(store));
+            store.writeMetadata("term".getBytes(UTF_8));
+            StoredState.commitSnapshot(store, 10, records);
+            store.append(11, bytes(records));
+            store.sync();
+        }
+        Files.writeString(directory.resolve("notes.txt"), "Not a file of the store");
+        assertEquals(new StoredState("term", 10, records, records), reopen(directory, OWNER));
+        assertTrue(Files.exists(directory.resolve("notes.txt")));
+    }
+
+    @Test
+    void rejectsTheDirectoryOfAnotherOwner(@TempDir Path directory) throws IOException {
+        reopen(directory, OWNER);
+        assertRejected(directory, "node 3", "belongs to " + OWNER + ", but this is node 3.");
+        assertEquals(StoredState.EMPTY, reopen(directory, OWNER));
+    }
+
+    @Test
+    void rejectsAPathThatIsAFile(@TempDir Path parent) throws IOException {
+        assertRejected(Files.createFile(parent.resolve("file")), OWNER, "cannot be used");
+    }
+
+    @Test
+    void locksOutThisJvmAndOtherProcesses(@TempDir Path directory) throws Exception {
+        try (Store store = DiskStore.in(directory, OWNER)) {
+            store.open();
+            assertRejected(directory, OWNER, "is in use");
+            // The rejected attempt must not have released the lock of this process.
+            Process other = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            OtherProcess.class.getName(),
+                            directory.toString())
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(other.getInputStream().readAllBytes(), UTF_8);
+            assertEquals(1, other.waitFor(), output);
+            assertTrue(output.contains("is in use by another member"), output);
+        }
+        assertEquals(StoredState.EMPTY, reopen(directory, OWNER));
+    }
+
+    static final class OtherProcess {
+        private OtherProcess() {}
+
+        public static void main(String[] arguments) throws IOException {
+            try (Store store = DiskStore.in(Path.of(arguments[0]), OWNER)) {
+                store.open();
+            }
+        }
+    }
+
+    @Test
+    void commitsABatchWithOneSync() throws IOException {
+        MemoryDirectory directory = new MemoryDirectory();
+        try (Store store = new DiskStore(directory, OWNER, new DiskStore.Sizes(10_000, 100, 100))) {
+            store.open();
+            store.append(1, bytes(List.of("first")));
+            int before = directory.syncs();
+            for (int index = 2; index <= 64; index++) {
+                store.append(index, bytes(List.of("entry")));
+            }
+            store.sync();
+            store.sync();
+            assertEquals(before + 1, directory.syncs());
+        }
+    }
+
+    @Test
+    void compactionBoundsTheNumberOfFiles() throws IOException {
+        MemoryDirectory directory = new MemoryDirectory();
+        try (Store store = new DiskStore(directory, OWNER, SMALL)) {
+            store.open();
+            for (int index = 1; index < 1000; index += 10) {
+                store.append(index, bytes(Collections.nCopies(10, "entry")));
+                StoredState.commitSnapshot(store, index + 5, List.of("state"));
+                assertEquals(3, directory.list().size(), directory.list()::toString);
+            }
+        }
+    }
+
+    @Test
+    void keepsOnlyTheCommittedSnapshotOfSeveralWriters(@TempDir Path directory) throws IOException {
+        try (Store store = DiskStore.in(directory, OWNER)) {
+            store.open();
+            Store.SnapshotWriter abandoned = store.writeSnapshot();
+            Store.SnapshotWriter slow = store.writeSnapshot();
+            slow.write("slow".getBytes(UTF_8));
+            StoredState.commitSnapshot(store, 5, List.of("fast"));
+            abandoned.close();
+            assertThrows(IOException.class, () -> abandoned.write(new byte[1]));
+            slow.commit(6);
+            store.writeSnapshot().write(new byte[1]);
+        }
+        assertEquals(List.of("lock", "lock.jvm", "manifest", "snapshot-2"), new LocalDirectory(directory).list());
+        assertEquals(new StoredState(null, 6, List.of("slow"), List.of()), reopen(directory, OWNER));
+    }
+
+    @Test
+    void rejectsGapsAndChangesBeforeTheSnapshot() throws IOException {
+        try (Store store = new DiskStore(new MemoryDirectory(), OWNER, SMALL)) {
+            store.open();
+            StoredState.commitSnapshot(store, 5, List.of());
+            assertThrows(IllegalArgumentException.class, () -> store.append(7, bytes(List.of("gap"))));
+            assertThrows(IllegalArgumentException.class, () -> store.truncate(5));
+            assertThrows(IllegalArgumentException.class, () -> StoredState.commitSnapshot(store, 5, List.of()));
+        }
+    }
+}
