@@ -129,6 +129,27 @@ public record ClusterConfiguration(
         return nodes.get(localPosition);
     }
 
+    /** Returns a copy with another nodelist, in which this node must have the same position. */
+    public ClusterConfiguration withNodes(List<NodeConfiguration> others) {
+        return new ClusterConfiguration(
+                file,
+                keys,
+                map,
+                clusterName,
+                totem,
+                knet,
+                interfaces,
+                others,
+                localPosition,
+                stateDirectory,
+                system,
+                logging,
+                quorum,
+                access,
+                warnings,
+                key);
+    }
+
     /** Returns a copy with different link manager settings. */
     public ClusterConfiguration withKnet(KnetSettings other) {
         return new ClusterConfiguration(

@@ -10,6 +10,7 @@ public class ConfigurationException extends Exception {
     private final int exitStatus;
 
     private final boolean awaitingProvider;
+    private final boolean awaitingHostName;
 
     @SuppressWarnings("serial") // the list is immutable and its elements are serializable
     private final List<ConfigurationProblem> problems;
@@ -32,10 +33,24 @@ public class ConfigurationException extends Exception {
      * @param awaitingProvider see {@link #isAwaitingProvider}
      */
     public ConfigurationException(int exitStatus, List<ConfigurationProblem> problems, boolean awaitingProvider) {
+        this(exitStatus, problems, awaitingProvider, false);
+    }
+
+    /**
+     * Creates an exception that lists all problems found.
+     *
+     * @param exitStatus Corosync's exit status: 7 for a logging problem, otherwise 8 (config reference 3)
+     * @param problems at least one problem
+     * @param awaitingProvider see {@link #isAwaitingProvider}
+     * @param awaitingHostName see {@link #isAwaitingHostName}
+     */
+    public ConfigurationException(
+            int exitStatus, List<ConfigurationProblem> problems, boolean awaitingProvider, boolean awaitingHostName) {
         super(problems.stream().map(ConfigurationProblem::toString).collect(Collectors.joining("\n")));
         this.exitStatus = exitStatus;
         this.problems = List.copyOf(problems);
         this.awaitingProvider = awaitingProvider;
+        this.awaitingHostName = awaitingHostName;
     }
 
     /**
@@ -44,6 +59,11 @@ public class ConfigurationException extends Exception {
      */
     public boolean isAwaitingProvider() {
         return awaitingProvider;
+    }
+
+    /** Returns whether the only problem is that the local node's host name has no address yet. */
+    public boolean isAwaitingHostName() {
+        return awaitingHostName;
     }
 
     /** Returns the status with which Corosync would exit. */

@@ -1,7 +1,10 @@
 package carousel.api.config;
 
 import carousel.api.cmap.CmapValue;
+import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -15,7 +18,8 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface ConfigurationReader {
     /**
      * Reads and validates a file. This opens only the file, its {@code uidgid.d} directory and, if encryption is
-     * enabled, the key file.
+     * enabled, the key file. Unless {@code totem.track_host_names} is {@code no}, another node's host name that has no
+     * address causes only a warning.
      *
      * @param hostName the name that identifies the local node, as {@code uname -n} prints it, or null to query the
      *     system
@@ -25,7 +29,8 @@ public interface ConfigurationReader {
 
     /**
      * Reads and validates a file as {@code corosync -t} does. Unlike {@link #read}, this skips the checks that Corosync
-     * makes only at startup: {@code system.priority} and the section {@code quorum}.
+     * makes only at startup: {@code system.priority} and the section {@code quorum}. It rejects every host name that has
+     * no address.
      *
      * @param hostName as for {@link #read}
      * @throws ConfigurationException with all problems found
@@ -80,4 +85,14 @@ public interface ConfigurationReader {
     ConfigurationDraft draft(
             ClusterConfiguration running, @Nullable String hostName, String key, @Nullable CmapValue value)
             throws ConfigurationException;
+
+    /**
+     * Resolves a host name on another thread. This method does not block.
+     *
+     * @return the name's current addresses, which are empty if the name does not exist. The future fails if no name
+     *     server responds
+     */
+    default CompletableFuture<List<InetAddress>> lookUp(String hostName) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("The reader cannot resolve names."));
+    }
 }

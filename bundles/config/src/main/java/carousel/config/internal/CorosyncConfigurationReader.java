@@ -24,12 +24,14 @@ import carousel.config.internal.host.LocalHostSystem;
 import carousel.config.internal.reload.ConfigurationComparison;
 import carousel.config.internal.reload.ReadOnlyKeys;
 import carousel.config.internal.reload.ReloadDraft;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -219,7 +221,9 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         ClusterConfiguration configuration = ReloadDraft.await(new NameTable(), lookup, names -> {
             Problems problems = parsed.problems();
             Problems startProblems = start ? problems : new Problems(file.toString());
-            return check(parsed, parsed.keys(), localName, names, transports(), problems, startProblems);
+            return checker(parsed, parsed.keys(), names, transports(), problems, startProblems)
+                    .check(parsed.file(), localName, !start)
+                    .withKey(parsed.key());
         });
         checkModelsAtStart(configuration);
         return configuration;
@@ -244,7 +248,10 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         List<String> notices = ReadOnlyKeys.restore(keys, running);
         Problems startProblems = new Problems(parsed.file().toString());
         LocalName localName = LocalName.of(hostName, host, NODE_OPTION_HINT);
-        ClusterConfiguration read = check(parsed, keys, localName, names, transports(running), problems, startProblems);
+        names.keepTrackedNames(running);
+        ClusterConfiguration read = checker(parsed, keys, names, transports(running), problems, startProblems)
+                .check(parsed.file(), localName, false)
+                .withKey(parsed.key());
         ConfigurationComparison comparison = new ConfigurationComparison(running, read);
         comparison.validate(problems);
         checkModelsOfChange(read, running);
@@ -286,6 +293,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         } catch (InvalidLineException e) {
             problems.plain(e.text());
         }
+        names.keepTrackedNames(running);
         ClusterConfiguration next = new ConfigurationCheck(
                         keys,
                         host,
@@ -294,7 +302,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
                         () -> running.knet().crypto(),
                         problems,
                         new Problems(file.toString()))
-                .check(file, LocalName.of(hostName == null ? running.local().name() : hostName))
+                .check(file, LocalName.of(hostName == null ? running.local().name() : hostName), false)
                 .withKey(running.key());
         ConfigurationComparison comparison = new ConfigurationComparison(running, next);
         comparison.validate(problems);
@@ -302,19 +310,20 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         return comparison.change(List.of());
     }
 
-    private ClusterConfiguration check(
+    @Override
+    public CompletableFuture<List<InetAddress>> lookUp(String hostName) {
+        return lookup.lookUp(hostName);
+    }
+
+    private ConfigurationCheck checker(
             ParsedFile parsed,
             ConfigurationKeys keys,
-            LocalName localName,
             NameTable names,
             Set<String> transports,
             Problems problems,
-            Problems startProblems)
-            throws ConfigurationException {
+            Problems startProblems) {
         return new ConfigurationCheck(
-                        keys, host, names, transports, () -> parsed.crypto(problems), problems, startProblems)
-                .check(parsed.file(), localName)
-                .withKey(parsed.key());
+                keys, host, names, transports, () -> parsed.crypto(problems), problems, startProblems);
     }
 
     private ParsedFile parse(Path file) {

@@ -38,6 +38,11 @@ final class AddressResolver {
         return null;
     }
 
+    /** Returns whether the running node already tracks the name. */
+    boolean isKept(String text) {
+        return names.isKept(text);
+    }
+
     /** Returns whether the lookup got no answer, so that it is unknown whether the name exists. */
     boolean isUnanswered(String text) {
         return names.isUnanswered(text);

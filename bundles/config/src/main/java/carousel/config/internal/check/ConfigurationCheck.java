@@ -76,7 +76,12 @@ public final class ConfigurationCheck {
         this.startProblems = startProblems;
     }
 
-    public ClusterConfiguration check(Path file, LocalName localName) throws ConfigurationException {
+    /**
+     * Validates the keys and returns the settings.
+     *
+     * @param strict whether every host name must have an address, as for {@code corosync -t}
+     */
+    public ClusterConfiguration check(Path file, LocalName localName, boolean strict) throws ConfigurationException {
         LoggingConfiguration logging = new LoggingCheck(keys, problems).check();
         List<NodeEntry> entries = NodeEntries.of(keys);
         TotemTimers timers = new TotemTimers(keys, entries);
@@ -91,7 +96,12 @@ public final class ConfigurationCheck {
         AddressResolver resolver =
                 new AddressResolver(names, keys.text("totem.ip_version", transport.defaultIpVersion()));
         NodeEntry local = new LocalNodeFinder(entries, host, names).find(localName.text());
-        NodeList nodes = new NodeList(entries, local, "yes".equals(keys.text("totem.clear_node_high_bit")), warnings);
+        NodeList nodes = new NodeList(
+                entries,
+                local,
+                "yes".equals(keys.text("totem.clear_node_high_bit")),
+                NameTracking.of(keys, strict),
+                warnings);
         LinkSections links = new LinkSections(keys, transports);
 
         nodes.resolve(resolver, problems);

@@ -3,6 +3,7 @@ package carousel.config.internal.check;
 import carousel.api.os.HostNames;
 import carousel.api.process.DaemonThreads;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -70,6 +71,24 @@ public final class NameLookup {
                             .forEach(result -> result.join().storeIn(table));
                     table.markMissingAsUnanswered();
                 });
+    }
+
+    /**
+     * Resolves one name. The future has no timeout, so that a caller can limit its threads by waiting for the result
+     * before it asks again.
+     */
+    public CompletableFuture<List<InetAddress>> lookUp(String name) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return resolver.get().addresses(name);
+                    } catch (UnknownHostException e) {
+                        return List.of();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                threads);
     }
 
     private static LookupResult addresses(HostNames names, String name) {

@@ -1,6 +1,7 @@
 package carousel.config.internal.check;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.NodeConfiguration;
 import carousel.config.internal.grammar.ConfigurationKeys;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ public final class NameTable {
     private final Map<String, List<InetAddress>> addresses = new HashMap<>();
     private final Map<InetAddress, Optional<String>> names = new HashMap<>();
     private final Set<String> unanswered = new HashSet<>();
+    private final Set<String> kept = new HashSet<>();
     private final Set<String> missingAddresses = new LinkedHashSet<>();
     private final Set<InetAddress> missingNames = new LinkedHashSet<>();
 
@@ -42,6 +44,25 @@ public final class NameTable {
             });
         }
         return table;
+    }
+
+    /**
+     * Takes over the current addresses of the host names that a running node tracks. A configuration change thus neither
+     * waits for these names nor fails because one of them has moved.
+     */
+    public void keepTrackedNames(ClusterConfiguration running) {
+        for (NodeConfiguration node : running.nodes()) {
+            node.hostNames().forEach((link, name) -> {
+                InetAddress address = node.addresses().get(link);
+                setAddresses(name, address == null ? List.of() : List.of(address));
+                kept.add(name);
+            });
+        }
+    }
+
+    /** Returns whether a name's addresses come from {@link #keepTrackedNames}. */
+    boolean isKept(String name) {
+        return kept.contains(name);
     }
 
     /**

@@ -34,8 +34,19 @@ final class NodeList {
     /** The bits of an IPv4 address that form a generated node id ({@code totem.clear_node_high_bit}). */
     private final long idMask;
 
+    private final NameTracking tracking;
+
+    /** Whether a tracked name has no address yet. It could be the name of this machine. */
+    private boolean hasPendingName;
+
     /** Ignores nodes that have no address, as Corosync does. */
-    NodeList(List<NodeEntry> entries, @Nullable NodeEntry local, boolean clearsHighBit, List<String> warnings) {
+    NodeList(
+            List<NodeEntry> entries,
+            @Nullable NodeEntry local,
+            boolean clearsHighBit,
+            NameTracking tracking,
+            List<String> warnings) {
+        this.tracking = tracking;
         idMask = clearsHighBit ? 0x7fff_ffffL : 0xffff_ffffL;
         List<NodeEntry> addressed = new ArrayList<>();
         for (NodeEntry entry : entries) {
@@ -70,19 +81,60 @@ final class NodeList {
                 resolve(entry, resolver, "node", problems);
             }
         }
+        if (tracking == NameTracking.ON && local != null) {
+            entries.stream()
+                    .filter(entry -> !isLocal(entry))
+                    .forEach(entry -> dropSharedAddresses(entry, resolver, problems));
+        }
+    }
+
+    /**
+     * Treats a name as unresolved if another node has the same address. This happens when an address has been reassigned
+     * and a name server still has the old record.
+     */
+    private void dropSharedAddresses(NodeEntry entry, AddressResolver resolver, Problems problems) {
+        tracking.names(entry).forEach((link, name) -> {
+            InetAddress address = addressesOf(entry).get(link);
+            if (address != null
+                    && !resolver.isKept(name)
+                    && entries.stream()
+                            .anyMatch(other -> other.position() != entry.position()
+                                    && address.equals(addressesOf(other).get(link)))) {
+                addressesOf(entry).remove(link);
+                problems.note(pendingNote(entry, link, "has another node's address " + AddressText.of(address)));
+            }
+        });
+    }
+
+    private static String pendingNote(NodeEntry entry, int link, String problem) {
+        return "ring" + link + "_addr of node " + entry.nodeId() + ", "
+                + entry.addresses().get(link) + ", " + problem
+                + "; the link stays down, and the name is resolved again every second";
     }
 
     private void resolve(NodeEntry entry, AddressResolver resolver, String kind, Problems problems) {
         SortedMap<Integer, InetAddress> addresses = new TreeMap<>();
         entry.addresses().forEach((link, text) -> {
             InetAddress address = resolver.resolve(text);
-            if (address == null) {
-                problems.plain("failed to parse " + kind + " address '" + text + "'");
-                if (resolver.isUnanswered(text)) {
-                    problems.note("'" + text + "' is not in /etc/hosts, and no name server responds");
-                }
-            } else {
+            if (address != null) {
                 addresses.put(link, address);
+                return;
+            }
+            String error = "failed to parse " + kind + " address '" + text + "'";
+            if (!tracking.names(entry).containsKey(link)) {
+                problems.plain(error);
+            } else if (tracking == NameTracking.STRICT) {
+                problems.plain(error);
+                problems.note("Corosync rejects this file, but a Carousel node would wait until '" + text
+                        + "' has an address");
+            } else if (isLocal(entry)) {
+                problems.awaitingHostName(() -> problems.plain(error));
+            } else {
+                hasPendingName = true;
+                problems.note(pendingNote(entry, link, "has no address yet"));
+            }
+            if (resolver.isUnanswered(text)) {
+                problems.note("'" + text + "' is not in /etc/hosts, and no name server responds");
             }
         });
         resolved.put(entry.position(), addresses);
@@ -157,7 +209,12 @@ final class NodeList {
             problems.invalid("No interfaces defined");
             problems.note("the file needs at least one node with an address: nodelist { node { ring0_addr: ... } }");
         } else if (local == null) {
-            problems.invalid("No valid name found for local host");
+            Runnable report = () -> problems.invalid("No valid name found for local host");
+            if (hasPendingName) {
+                problems.awaitingHostName(report);
+            } else {
+                report.run();
+            }
             problems.note(name.explanation());
         } else {
             for (int link : linkNumbers()) {
@@ -240,11 +297,12 @@ final class NodeList {
 
     /** Returns the validated nodes in file order. */
     List<NodeConfiguration> configurations() {
-        return withGeneratedIds().stream()
+        return entries.stream()
                 .map(entry -> new NodeConfiguration(
-                        (int) entry.nodeId(),
+                        (int) (entry.nodeId() == 0 ? generatedId(entry) : entry.nodeId()),
                         entry.displayName(),
-                        Collections.unmodifiableSortedMap(addressesOf(entry))))
+                        Collections.unmodifiableSortedMap(addressesOf(entry)),
+                        tracking.names(entry)))
                 .toList();
     }
 

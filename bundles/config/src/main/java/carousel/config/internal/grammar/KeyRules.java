@@ -71,6 +71,7 @@ public final class KeyRules {
                 "Invalid totem.failure_detection. Should be adaptive or corosync",
                 "adaptive corosync");
         allowedValues("totem", "token_parking", "Invalid totem.token_parking. Should be yes or no", "yes no");
+        allowedValues("totem", "track_host_names", "Invalid totem.track_host_names. Should be yes or no", "yes no");
         allowedValues("system", "qb_ipc_type", "Invalid system.qb_ipc_type", "native shm socket");
         allowedValues("system", "sched_rr", "Invalid system.sched_rr value", "yes no");
         allowedValues("system", "move_to_root_cgroup", "Invalid system.move_to_root_cgroup", "yes no auto");

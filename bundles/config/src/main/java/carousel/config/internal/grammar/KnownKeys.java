@@ -52,7 +52,7 @@ final class KnownKeys {
                         + " join send_join consensus merge downcheck fail_recv_const fail_to_recv_const seqno_unchanged_const"
                         + " heartbeat_failures_allowed max_network_delay window_size max_messages miss_count_const"
                         + " block_unlisted_ips cancel_token_hold_on_retransmit failure_detection quarantine_time"
-                        + " token_parking knet_pmtud_interval knet_mtu knet_compression_model knet_compression_threshold"
+                        + " token_parking track_host_names knet_pmtud_interval knet_mtu knet_compression_model knet_compression_threshold"
                         + " knet_compression_level rrp_mode rrp_token_expired_timeout rrp_problem_count_timeout"
                         + " rrp_problem_count_threshold rrp_problem_count_mcast_threshold rrp_autorecovery_check_timeout"
                         + " vsftype");

@@ -34,6 +34,9 @@ public final class Problems {
     /** The number of problems that deploying a missing provider would solve. */
     private int awaitingProviderCount;
 
+    /** The number of problems that an address for the local node's host name would solve. */
+    private int awaitingHostNameCount;
+
     /** The exit status that Corosync uses for the first problem. */
     private int exitStatus = ExitStatus.CONFIGURATION;
 
@@ -97,6 +100,13 @@ public final class Problems {
         int before = problems.size();
         plain(text);
         awaitingProviderCount += problems.size() - before;
+    }
+
+    /** Runs code that adds errors, and records that an address for the local node's host name would solve them. */
+    public void awaitingHostName(Runnable report) {
+        int before = problems.size();
+        report.run();
+        awaitingHostNameCount += problems.size() - before;
     }
 
     /** Adds an error in the section {@code logging}, which has its own exit status. */
@@ -179,7 +189,11 @@ public final class Problems {
         if (!problems.isEmpty()) {
             List<ConfigurationProblem> all = new ArrayList<>(problems);
             notes.forEach(note -> all.add(new ConfigurationProblem(file, 0, note, "")));
-            throw new ConfigurationException(exitStatus, all, awaitingProviderCount == problems.size());
+            throw new ConfigurationException(
+                    exitStatus,
+                    all,
+                    awaitingProviderCount > 0 && awaitingProviderCount + awaitingHostNameCount == problems.size(),
+                    awaitingHostNameCount == problems.size());
         }
     }
 }

@@ -1,6 +1,7 @@
 package carousel.config.internal.host;
 
 import carousel.api.os.HostNames;
+import carousel.api.os.JvmResolver;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -8,28 +9,34 @@ import java.net.UnknownHostException;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.LoggerFactory;
 
 /** Resolves host names with the JVM's resolver, for a process that cannot call the C library. */
 final class JvmHostNames implements HostNames {
     /** This system property is set only when the node has a JVM of its own. */
     private static final String HOME = "carousel.home";
 
-    /** The message of getaddrinfo(3) when no name server answers. The JDK offers no other way to detect this case. */
-    private static final String UNANSWERED = "Temporary failure in name resolution";
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     @Override
     public List<InetAddress> addresses(String name) throws IOException {
         if (System.getProperty(HOME) != null) {
             disableDnsCache();
         }
+        if (JvmResolver.cachesForever() && !hasWarned.getAndSet(true)) {
+            LoggerFactory.getLogger("MAIN")
+                    .warn("The JVM caches host names forever, so this node cannot find a member's new address."
+                            + " Set networkaddress.cache.ttl and networkaddress.cache.negative.ttl to 0 or more");
+        }
         try {
             List<InetAddress> addresses = new ArrayList<>();
-            for (InetAddress found : InetAddress.getAllByName(name)) {
+            for (InetAddress found : JvmResolver.addresses(name)) {
                 addresses.add(withoutName(found));
             }
             return addresses;
         } catch (UnknownHostException e) {
-            throw String.valueOf(e.getMessage()).endsWith(UNANSWERED) ? new IOException(UNANSWERED, e) : e;
+            throw JvmResolver.isUnanswered(e) ? new IOException(e.getMessage(), e) : e;
         }
     }
 

@@ -104,6 +104,13 @@ public final class ConfigurationComparison {
                             + AddressText.of(old) + " to " + AddressText.of(read)
                             + "). Internal value was NOT changed.");
                     interfaceChanged = true;
+                } else if (old != null
+                        && read == null
+                        && same != null
+                        && same.hostNames().containsKey(link)) {
+                    // A mistyped name must not cut the link to an existing node.
+                    problems.plain(
+                            "failed to parse node address '" + same.hostNames().get(link) + "'");
                 }
             }
             InterfaceConfiguration open =

@@ -26,6 +26,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -76,7 +77,8 @@ class HostNamesTest {
         ClusterConfiguration running = fixture.read(ALONE);
         Files.writeString(fixture.file(), WITH_TWO.replace(HOST, "here"));
         CorosyncConfigurationReader reader = fixture.reader();
-        assertThrows(ConfigurationException.class, () -> reader.reread(running, null));
+        assertEquals(
+                Map.of(), reader.reread(running, null).next().nodes().get(1).addresses());
         fixture.host.name("two", "10.0.0.2");
         assertEquals("10.0.0.2", addressOfTwo(reader.reread(running, null)));
         fixture.host.name("two", "10.0.0.3");
@@ -125,6 +127,67 @@ class HostNamesTest {
         assertEquals("10.0.0.2", addressOfTwo(plan));
     }
 
+    private static String untracked(String text) {
+        return text.replace("version: 2", "version: 2\ntrack_host_names: no");
+    }
+
+    @Test
+    void startsWithoutAnotherNodesAddressButCheckRejectsItLikeCorosync() throws Exception {
+        ClusterConfiguration running = fixture.read(WITH_TWO);
+        assertEquals(Map.of(), running.nodes().get(1).addresses());
+        assertEquals(Map.of(0, "two"), running.nodes().get(1).hostNames());
+        assertTrue(running.warnings().get(0).startsWith("ring0_addr of node 2, two, has no address yet"));
+        assertEquals(
+                List.of(
+                        "failed to parse node address 'two'",
+                        "Corosync rejects this file, but a Carousel node would wait until 'two' has an address"),
+                fixture.messages(assertThrows(
+                        ConfigurationException.class, () -> fixture.reader().check(fixture.file(), null))));
+    }
+
+    @Test
+    void rejectsNamesThatCannotBeTracked() {
+        assertEquals(List.of("failed to parse node address 'two'"), fixture.problems(untracked(WITH_TWO)));
+        assertEquals(
+                List.of("failed to parse node address '10.0.0.300'"),
+                fixture.problems(WITH_TWO.replace(": two", ": 10.0.0.300")));
+        String withoutId = totem("transport: udpu")
+                + nodelist(node(HOST, 1, "ring0_addr: 10.0.0.1"), " node {\n ring0_addr: two\n }\n");
+        assertEquals(List.of("failed to parse node address 'two'"), fixture.problems(withoutId));
+    }
+
+    @Test
+    void waitsForItsOwnNameUnlessTheFileHasOtherErrors() {
+        String named = totem() + nodelist(node(HOST, 1, "ring0_addr: one"));
+        assertTrue(fixture.rejection(named).isAwaitingHostName());
+        assertFalse(fixture.rejection(named).isAwaitingProvider());
+        assertFalse(fixture.rejection(untracked(named)).isAwaitingHostName());
+        assertFalse(fixture.rejection(named.replace("version: 2", "version: 3")).isAwaitingHostName());
+        String unidentified = totem() + nodelist(node("a", 1, "ring0_addr: one"));
+        assertTrue(fixture.rejection(unidentified).isAwaitingHostName());
+        fixture.host.name("one", "10.0.0.1");
+        assertFalse(fixture.rejection(unidentified).isAwaitingHostName());
+    }
+
+    @Test
+    void ignoresARecordWithAnotherNodesAddress() throws Exception {
+        fixture.host.name("two", "10.0.0.1");
+        assertEquals(Map.of(), fixture.read(WITH_TWO).nodes().get(1).addresses());
+    }
+
+    @Test
+    void reloadNeitherResolvesTrackedNamesNorCutsALinkForAMistypedName() throws Exception {
+        fixture.host.name("two", "10.0.0.2");
+        ClusterConfiguration running = fixture.read(WITH_TWO);
+        fixture.host.name("two", "10.0.0.3");
+        assertEquals(
+                "10.0.0.2", addressOfTwo(draft(running, WITH_TWO).plan(running).orElseThrow()));
+        Files.writeString(fixture.file(), WITH_TWO.replace(": two", ": tow").replace(HOST, "here"));
+        assertEquals(
+                List.of("failed to parse node address 'tow'"),
+                problems(fixture.host, running).subList(0, 1));
+    }
+
     /** A resolver that must not be asked. */
     private static final class EmptyResolver implements HostNames {
         @Override
@@ -141,7 +204,7 @@ class HostNamesTest {
     @Test
     void distinguishesResolverFailureFromUnknownName() throws Exception {
         ClusterConfiguration running = fixture.read(ALONE);
-        Files.writeString(fixture.file(), WITH_TWO.replace(HOST, "here"));
+        Files.writeString(fixture.file(), untracked(WITH_TWO).replace(HOST, "here"));
         String unknown = "failed to parse node address 'two'";
         assertEquals(List.of(unknown), problems(fixture.host, running));
         HostNames failing = new HostNames() {

@@ -40,7 +40,7 @@ class ConfigurationKeysPageTest {
     /** These keys do not show in the typed settings of the test cluster, so their defaults are not checked. */
     private static final Pattern UNTYPED = Pattern.compile("(resources|nozzle)\\..*"
             + "|totem\\.(cluster_uuid|config_version|corosync_release|extra_sections|clear_node_high_bit|version)"
-            + "|totem\\.(failure_detection|quarantine_time|token_parking)"
+            + "|totem\\.(failure_detection|quarantine_time|token_parking|track_host_names)"
             + "|totem\\.(ip_version|key|interface\\.(linknumber|mcastaddr|broadcast|ttl))");
 
     /** The reader passes on a new value of these keys, but the bundle that uses it reads it only at startup. */

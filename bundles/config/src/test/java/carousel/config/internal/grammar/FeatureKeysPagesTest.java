@@ -38,6 +38,7 @@ class FeatureKeysPagesTest {
 
     private static final Map<String, Example> EXAMPLES = Map.of(
             "totem.ip_version", new Example(TOTEM, "ipv4"),
+            "totem.track_host_names", new Example(TOTEM, "no"),
             "totem.corosync_release", new Example(TOTEM, "3.1.11"),
             "totem.interface.linknumber",
                     new Example(TOTEM.replace("KEY", "interface {\n KEY\n mcastport: 9\n }"), "1"),
