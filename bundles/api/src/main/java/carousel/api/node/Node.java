@@ -34,6 +34,18 @@ public interface Node {
     CompletableFuture<ClusterConfiguration> configuration();
 
     /**
+     * Makes this node reload its corosync.conf, without involving the other members.
+     *
+     * @return a future that fails as for {@link #status}, and with a {@link carousel.api.config.ConfigurationException}
+     *     if the file is rejected. A change of the encryption is rejected, because all members must make it together
+     *     with {@link carousel.api.cfg.Cfg#reload}
+     */
+    default CompletableFuture<Void> reloadLocally() {
+        return CompletableFuture.failedFuture(
+                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This node does not support a local reload."));
+    }
+
+    /**
      * Keeps the node from joining a ring until another part of its startup has completed, such as opening the sockets
      * for clients. Clients that connect in the meantime get TRY_AGAIN. Does nothing if the node has already begun to
      * join a ring, for example when the calling bundle is started later.

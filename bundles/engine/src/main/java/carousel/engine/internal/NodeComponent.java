@@ -136,6 +136,16 @@ public final class NodeComponent implements Node {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The next stage unwraps the nested future.
+    public CompletableFuture<Void> reloadLocally() {
+        return lifecycle
+                .query(NodeEngine::reloadLocally)
+                .thenCompose(reload -> reload)
+                .whenCompleteAsync((plan, failure) -> {}) // The caller's continuations must not run on the event loop.
+                .thenAccept(plan -> plan.next().warnings().forEach(LOG::warn));
+    }
+
+    @Override
     public void delayStartUntil(CompletionStage<?> prerequisite) {
         lifecycle.delayStartUntil(prerequisite);
     }

@@ -25,6 +25,7 @@ import carousel.api.totem.TotemListener;
 import carousel.engine.internal.process.SchedulingMonitor;
 import carousel.engine.internal.reload.ConfigurationChanges;
 import carousel.engine.internal.reload.FileOperations;
+import carousel.engine.internal.reload.HostNameTracker;
 import carousel.engine.internal.reload.LogChanges;
 import carousel.engine.internal.reload.RunningConfiguration;
 import carousel.engine.internal.ring.MembershipLog;
@@ -32,11 +33,13 @@ import carousel.engine.internal.ring.RingOverLinks;
 import carousel.engine.internal.service.ServiceTable;
 import carousel.engine.internal.service.Synchronisation;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -58,6 +61,9 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     /** Provides configuration changes and controls the process that the node runs in. */
     interface Owner extends ConfigurationChanges.Source {
         Path stateDirectory();
+
+        /** Resolves a host name without blocking. */
+        CompletableFuture<List<InetAddress>> lookUp(String hostName);
 
         void log(LoggingConfiguration settings) throws IOException;
 
@@ -83,6 +89,8 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     private final Totem totem;
     private final Synchronisation synchronisation;
     private final SchedulingMonitor schedulingWatch;
+    private final ConfigurationChanges changes;
+    private final HostNameTracker hostNames;
     private final EngineServiceContext port;
     private final MembershipLog membershipLog = new MembershipLog();
     private List<Integer> transitionalMembers = List.of();
@@ -118,18 +126,16 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         live = new RunningConfiguration(configuration, knet, totem, new LogChanges(files, owner::log));
         synchronisation = new Synchronisation(totem, loop, this::synchronised);
         schedulingWatch = new SchedulingMonitor(loop, configuration.totem().tokenMillis());
+        changes = new ConfigurationChanges(owner, live, loop, files, this);
+        hostNames = new HostNameTracker(live, knet::links, owner::lookUp, this, loop);
         port = new EngineServiceContext(
-                this,
-                loop,
-                live,
-                new ConfigurationChanges(owner, live, loop, files, this),
-                new NodeCounters(knet, totem, services, schedulingWatch),
-                owner);
+                this, loop, live, changes, new NodeCounters(knet, totem, services, schedulingWatch), owner);
     }
 
     /** Configures the links immediately. The ring starts after a short delay and after {@link #componentsReady}. */
     void start() {
         live.openLinks();
+        hostNames.schedule();
         loop.newTimer(this::startRingWhenReady).start(START_DELAY_NANOS);
     }
 
@@ -385,6 +391,10 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         return live.get();
     }
 
+    CompletableFuture<ReloadPlan> reloadLocally() {
+        return changes.reloadLocally();
+    }
+
     Channel openChannel(int number, ChannelListener listener) {
         return knet.openChannel(number, listener);
     }
@@ -417,6 +427,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     @Override
     public void changed(ReloadPlan change, BiConsumer<ClusterService, ReloadPlan> notification) {
         schedulingWatch.setTokenMillis(change.next().totem().tokenMillis());
+        hostNames.schedule();
         services.reportIdConflicts(change.next());
         services.each(service -> notification.accept(service, change));
     }

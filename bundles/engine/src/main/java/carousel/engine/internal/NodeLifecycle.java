@@ -14,14 +14,18 @@ import carousel.api.knet.KnetFactory;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.ExitStatus;
+import carousel.api.process.DaemonThreads;
 import carousel.api.service.ClusterService;
 import carousel.api.totem.TotemFactory;
 import carousel.engine.internal.process.ProcessExit;
 import carousel.engine.internal.process.StateDirectory;
 import carousel.engine.internal.ring.RingIdFile;
 import carousel.text.log.Futures;
+import carousel.text.log.LogLimiter;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +35,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +91,8 @@ final class NodeLifecycle implements NodeEngine.Owner {
     /** The registered services, which may arrive before the node is created. Accessed only on the event loop. */
     private final Set<ClusterService> services = new LinkedHashSet<>();
 
+    private final LogLimiter hostNameLog = LogLimiter.every(Duration.ofSeconds(30));
+
     private final StartupProgress steps = new StartupProgress(this::componentsReady, this::ready);
 
     NodeLifecycle(
@@ -121,6 +128,9 @@ final class NodeLifecycle implements NodeEngine.Owner {
     private void start(Path file, boolean first) {
         try {
             ClusterConfiguration configuration = reader.read(file, bundle.getProperty("carousel.node"));
+            if (state.get() != State.STARTING) {
+                return; // The component was deactivated while host names were resolved.
+            }
             KnetFactory links = links(configuration);
             if (!startLog(configuration.logging())) {
                 return;
@@ -143,6 +153,13 @@ final class NodeLifecycle implements NodeEngine.Owner {
                 bundlesStarted();
             }
         } catch (ConfigurationException e) {
+            if (state.get() != State.STARTING) {
+                return;
+            }
+            if (e.isAwaitingHostName()) {
+                awaitHostName(file, first, e);
+                return;
+            }
             if (first && e.isAwaitingProvider() && PendingBundleStarts.await(bundle, () -> retryStart(file))) {
                 return;
             }
@@ -187,6 +204,21 @@ final class NodeLifecycle implements NodeEngine.Owner {
         node = engine;
         engine.start();
         services.forEach(engine::attach);
+    }
+
+    /** Repeats the start after a second, on a thread of its own, so that the framework can be stopped meanwhile. */
+    private void awaitHostName(Path file, boolean first, ConfigurationException problem) {
+        if (hostNameLog.tryAcquire(System.nanoTime())) {
+            LOG.warn(
+                    "The node waits until its own host name has an address: {}",
+                    String.valueOf(problem.getMessage()).replace("\n", "; "));
+        }
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, task -> DaemonThreads.start("carousel-start", task))
+                .execute(() -> {
+                    if (state.get() == State.STARTING) {
+                        start(file, first);
+                    }
+                });
     }
 
     private void retryStart(Path file) {
@@ -370,6 +402,11 @@ final class NodeLifecycle implements NodeEngine.Owner {
     public ConfigurationDraft draft(ClusterConfiguration running, String key, @Nullable CmapValue value)
             throws ConfigurationException {
         return reader.draft(running, bundle.getProperty("carousel.node"), key, value);
+    }
+
+    @Override
+    public CompletableFuture<List<InetAddress>> lookUp(String hostName) {
+        return reader.lookUp(hostName);
     }
 
     @Override

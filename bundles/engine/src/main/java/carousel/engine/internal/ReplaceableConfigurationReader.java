@@ -8,10 +8,12 @@ import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.config.ReloadPlan;
 import carousel.api.node.ExitStatus;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -107,6 +109,13 @@ public final class ReplaceableConfigurationReader implements ConfigurationReader
     @Override
     public ClusterConfiguration read(Path file, @Nullable String hostName) throws ConfigurationException {
         return reader(file).read(file, hostName);
+    }
+
+    @Override
+    public synchronized CompletableFuture<List<InetAddress>> lookUp(String hostName) {
+        return reader == null
+                ? CompletableFuture.failedFuture(new IllegalStateException("The bundle carousel.config is not active"))
+                : reader.lookUp(hostName);
     }
 
     @Override

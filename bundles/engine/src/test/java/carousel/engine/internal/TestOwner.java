@@ -4,8 +4,10 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationDraft;
 import carousel.api.config.LoggingConfiguration;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Records the failures of a node. */
@@ -18,6 +20,11 @@ record TestOwner(List<Throwable> failures) implements NodeEngine.Owner {
     @Override
     public ConfigurationDraft draft(ClusterConfiguration running) {
         throw new AssertionError("nothing is read again");
+    }
+
+    @Override
+    public CompletableFuture<List<InetAddress>> lookUp(String hostName) {
+        throw new AssertionError("the nodelist has no host names");
     }
 
     @Override

@@ -68,7 +68,7 @@ final class UdpLinks implements Links {
     private final int dataMtuBytes;
     private final EventLoop loop;
     private final KnetListener listener;
-    private final LinkAddresses addresses;
+    private LinkAddresses addresses;
     private final UdpLinksComponent.Opener opener;
     private final LoopTimer retry;
     private final Map<Integer, Peer> peers = new TreeMap<>();
@@ -99,7 +99,7 @@ final class UdpLinks implements Links {
     /** Opens the sockets. After a failure, it retries once per second. */
     void open() {
         try {
-            sockets = opener.open(this::received);
+            sockets = opener.open(addresses, this::received);
             if (!problem.isEmpty()) {
                 LOG.info("transport: {} is open now, after earlier attempts failed", text(addresses.local()));
                 problem = "";
@@ -135,6 +135,12 @@ final class UdpLinks implements Links {
         peer.address = remote;
         peer.linkNumber = settings.linkNumber();
         peersByAddress.put(remote.getAddress(), peer);
+        if (!settings.local().equals(addresses.local())) { // The node's own host name has a new address.
+            addresses =
+                    new LinkAddresses(settings.local(), addresses.group(), addresses.ttl(), addresses.typeOfService());
+            closeSockets();
+            open();
+        }
     }
 
     @Override
@@ -290,6 +296,10 @@ final class UdpLinks implements Links {
     @Override
     public void close() {
         isClosed = true;
+        closeSockets();
+    }
+
+    private void closeSockets() {
         retry.cancel();
         Sockets open = sockets;
         sockets = null;

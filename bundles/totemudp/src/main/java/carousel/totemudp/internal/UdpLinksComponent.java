@@ -44,7 +44,11 @@ public final class UdpLinksComponent implements DirectLinksFactory {
                 Integer.parseInt(configuration.keys().getOrDefault(section + "ttl", DEFAULT_TTL)),
                 configuration.knet().ipDscp() << DSCP_SHIFT);
         UdpLinks links = new UdpLinks(
-                configuration, loop, listener, addresses, receiver -> new UdpSockets(addresses, marks, loop, receiver));
+                configuration,
+                loop,
+                listener,
+                addresses,
+                (current, receiver) -> new UdpSockets(current, marks, loop, receiver));
         links.open();
         return Knet.of(links);
     }
@@ -80,6 +84,6 @@ public final class UdpLinksComponent implements DirectLinksFactory {
          *
          * @throws IOException if an address cannot be used; the message begins with that address
          */
-        Sockets open(Sockets.Receiver receiver) throws IOException;
+        Sockets open(LinkAddresses addresses, Sockets.Receiver receiver) throws IOException;
     }
 }

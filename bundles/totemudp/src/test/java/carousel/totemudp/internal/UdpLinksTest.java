@@ -45,7 +45,11 @@ class UdpLinksTest {
                 List.of(new NodeConfiguration(1, "node1", new TreeMap<>())));
         ClusterConfiguration configuration = file.withKnet(file.knet().withAccessLists(accessLists));
         UdpLinks links = new UdpLinks(
-                configuration, loop, new Listener(), new LinkAddresses(address(1), group, 1, 0), this::openSockets);
+                configuration,
+                loop,
+                new Listener(),
+                new LinkAddresses(address(1), group, 1, 0),
+                (addresses, receiver) -> openSockets(receiver));
         links.open();
         for (int peer = 2; peer <= 3; peer++) {
             links.addHost(peer, "node" + peer);

@@ -95,6 +95,13 @@ public final class ConfigurationChanges {
         };
     }
 
+    /** Reloads the file on this node alone, without blocking. Rejects a change of the encryption. */
+    public CompletableFuture<ReloadPlan> reloadLocally() {
+        ClusterConfiguration running = live.get();
+        return files.run("Reading " + running.file(), FileOperations.Wait.SHORT, () -> source.draft(running))
+                .thenCompose(draft -> planAndApply(new LocalDraft(draft), ClusterService::configurationReread));
+    }
+
     /** Sets a key, or removes it if the value is null. */
     public CompletableFuture<ReloadPlan> change(String key, @Nullable CmapValue value) {
         try {
