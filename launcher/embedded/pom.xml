@@ -22,6 +22,7 @@
     <dependency><groupId>carousel</groupId><artifactId>carousel.totem</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.engine</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.transport.udp</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.transport.tcp</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.crypto.jce</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.compression.zlib</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.service.cpg</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>

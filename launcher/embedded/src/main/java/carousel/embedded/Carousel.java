@@ -3,22 +3,23 @@ package carousel.embedded;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts a cluster node inside this application. The node uses Corosync's protocol, so its peers can be other embedded
  * nodes, Carousel distributions or Corosync daemons.
  *
  * <pre>{@code
- * try (ClusterNode node = Carousel.join("orders", "10.0.0.1", "10.0.0.2", "10.0.0.3")) {
- *     node.awaitMembers(3); // Waits for the nodes. The listener learns when their sessions join the group.
- *     CpgSession chat = node.cpg().join("chat", listener);
+ * try (ClusterNode node = Carousel.start("orders", "10.0.0.1", "10.0.0.2", "10.0.0.3")) {
+ *     CpgSession chat = node.cpg().join("chat", listener); // The listener learns when other sessions join.
  *     chat.multicast(ByteBuffer.wrap("hello".getBytes(UTF_8)));
  *     // Keep the node open for as long as it should send and receive.
  * }
  * }</pre>
  *
- * <p>The {@code join} methods block for up to 60 seconds, until the node is in a ring. That first ring often contains
- * only this node; use {@link ClusterNode#awaitMembers} to wait for the others.
+ * <p>The {@code start} methods block until the node is in a ring with a majority of the members, and wait up to 60
+ * seconds for those members. Use {@link ClusterNode#awaitMembers} to wait for all of them.
  *
  * <p>All methods are thread-safe, and several nodes can run in one JVM. By default, a node that is still open when the
  * JVM exits leaves its cluster in a shutdown hook. Nodes log to the application's SLF4J provider.
@@ -29,18 +30,38 @@ public final class Carousel {
     private Carousel() {}
 
     /**
-     * Joins a cluster without encryption, on UDP port 5405. Use {@link #cluster} for all other options.
+     * Starts a node without encryption, on UDP port 5405. Use {@link #cluster} for all other options.
      *
      * @param cluster the cluster name
-     * @param addresses the addresses of all members, in any order; every member must use the same set. The node takes
-     *     the address that belongs to this machine. If several do, it takes the first free one, so an application can
-     *     be started several times on one machine. See {@link NodeBuilder#members} for the limits of host names
-     * @return the running node, which may still be alone in its ring
-     * @throws IllegalStateException if the node cannot start; the message gives the reason
+     * @param addresses the IP addresses or host names of all members, in any order; every member must use the same set.
+     *     The node takes the address that belongs to this machine. If several do, it takes the first free one, so an
+     *     application can be started several times on one machine
+     * @throws IllegalStateException if the node cannot start or finds no majority; the message gives the reason
      * @throws IllegalArgumentException if no address is given, or an address is malformed or repeated
      */
-    public static ClusterNode join(String cluster, String... addresses) {
-        return cluster(cluster).members(addresses).join();
+    public static ClusterNode start(String cluster, String... addresses) {
+        return cluster(cluster).members(addresses).start();
+    }
+
+    /**
+     * Starts this machine's node from a configuration file. Like Corosync, it finds the node by host name or address.
+     *
+     * @param configuration the path of a {@code corosync.conf}
+     * @throws IllegalStateException if the node cannot start or finds no majority; the message gives the reason
+     */
+    public static ClusterNode start(Path configuration) {
+        return Majority.await(run(configuration, null), DEFAULT_TIMEOUT, Optional::empty);
+    }
+
+    /**
+     * Starts the given node from a configuration file.
+     *
+     * @param configuration the path of a {@code corosync.conf}
+     * @param node the node's name or address in that file
+     * @throws IllegalStateException if the node cannot start or finds no majority; the message gives the reason
+     */
+    public static ClusterNode start(Path configuration, String node) {
+        return Majority.await(run(configuration, node), DEFAULT_TIMEOUT, Optional::empty);
     }
 
     /** Returns a builder for a node of the named cluster, to set node ids, several links, a key or other options. */
@@ -49,25 +70,30 @@ public final class Carousel {
     }
 
     /**
-     * Starts this machine's node from a configuration file. Like Corosync, it finds the node by host name or address.
+     * Starts a node like {@link #start(String, String...)}, but does not wait for other members.
      *
-     * @param configuration the path of a {@code corosync.conf}
-     * @return the running node, which may still be alone in its ring
-     * @throws IllegalStateException if the node cannot start; the message gives the reason
+     * @deprecated Use {@link #start(String, String...)}, or {@link NodeBuilder#awaitMajority}.
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public static ClusterNode join(String cluster, String... addresses) {
+        return cluster(cluster).members(addresses).awaitMajority(false).start();
+    }
+
+    /** Starts a node like {@link #start(Path)}, but does not wait for other members. The node may be alone in its ring. */
     public static ClusterNode join(Path configuration) {
-        return ClusterNode.start(null, readable(configuration), new NodeHome(null), DEFAULT_TIMEOUT, true);
+        return run(configuration, null);
     }
 
     /**
-     * Starts the given node from a configuration file.
-     *
-     * @param configuration the path of a {@code corosync.conf}
-     * @param node the node's name or address in that file
-     * @return the running node, which may still be alone in its ring
-     * @throws IllegalStateException if the node cannot start; the message gives the reason
+     * Starts a node like {@link #start(Path, String)}, but does not wait for other members. The node may be alone in its
+     * ring.
      */
     public static ClusterNode join(Path configuration, String node) {
+        return run(configuration, node);
+    }
+
+    private static ClusterNode run(Path configuration, @Nullable String node) {
         return ClusterNode.start(node, readable(configuration), new NodeHome(null), DEFAULT_TIMEOUT, true);
     }
 

@@ -1,107 +1,184 @@
 package carousel.embedded;
 
+import carousel.api.os.JvmResolver;
 import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.net.Socket;
+import java.net.ServerSocket;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Determines which member this application is. If a machine has the addresses of several members, each application
- * takes the first free one. It claims the address by binding a TCP socket, which never listens, and holds the socket
+ * takes the first free one. It claims the address by binding the TCP socket of {@link ListExchange}, and holds the socket
  * until the node stops.
+ *
+ * @param server the bound socket, or null if it could not be bound
  */
-final class LocalMember {
-    private final Member member;
-    private final @Nullable Socket claim;
-
-    private LocalMember(Member member, @Nullable Socket claim) {
-        this.member = member;
-        this.claim = claim;
-    }
+record LocalMember(Member member, @Nullable ServerSocket server) {
+    private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
+    private static final long RETRY_MILLIS = 500;
 
     /**
-     * Finds the local member.
+     * Finds the local member. While a host name may still get an address of this machine, blocks until the timeout.
      *
      * @param wanted the member's first address, or null for any address of this machine
+     * @param listPort the TCP port on which the node serves its member list
      * @throws IllegalStateException if no member matches, or all matching addresses are in use
      */
-    static LocalMember find(List<Member> members, @Nullable String wanted, int port) {
-        String all = members.stream().map(Member::name).collect(Collectors.joining(", "));
-        if (wanted != null) {
-            return members.stream()
-                    .filter(member -> member.name().equals(wanted))
-                    .findFirst()
-                    .map(member -> new LocalMember(member, null))
-                    .orElseThrow(() -> new IllegalStateException("The local address " + wanted
-                            + " is not the first address of any member," + " expected one of " + all + "."));
+    static LocalMember find(List<Member> members, @Nullable String wanted, int port, int listPort, Duration timeout) {
+        List<Member> candidates = members.stream()
+                .filter(member -> wanted == null || member.name().equals(wanted))
+                .toList();
+        if (wanted != null && candidates.isEmpty()) {
+            throw new IllegalStateException("The local address " + wanted
+                    + " is not the first address of any member, expected one of " + names(members) + ".");
         }
-        List<Member> localMembers =
-                members.stream().filter(member -> isLocal(member.name())).toList();
-        if (localMembers.isEmpty()) {
-            throw new IllegalStateException(
-                    "This machine has none of the addresses " + all + ". Add one of its addresses to the members.");
+        if (wanted != null && !isHostName(wanted) && localAddress(wanted) == null) {
+            return new LocalMember(candidates.get(0), null); // The node binds the address when an interface gets it.
         }
-        if (localMembers.size() == 1) {
-            return new LocalMember(localMembers.get(0), null);
-        }
-        for (Member member : localMembers) {
-            Socket claim = claim(member.name(), port);
-            if (claim != null) {
-                return new LocalMember(member, claim);
+        Map<Member, InetAddress> local = awaitLocal(candidates, timeout);
+        for (Map.Entry<Member, InetAddress> entry : local.entrySet()) {
+            InetSocketAddress listAddress = new InetSocketAddress(entry.getValue(), listPort);
+            try {
+                return new LocalMember(entry.getKey(), claim(listAddress, local.size() > 1 ? port : 0));
+            } catch (IOException e) {
+                if (local.size() == 1) {
+                    LOG.warn(
+                            "Cannot listen on TCP {}: {}. Other nodes cannot fetch the member list from this node",
+                            listAddress,
+                            e.getMessage());
+                    return new LocalMember(entry.getKey(), null);
+                }
             }
         }
         throw new IllegalStateException("Port " + port + " is in use at each of this machine's addresses "
-                + localMembers.stream().map(Member::name).collect(Collectors.joining(", "))
-                + ". Stop one of the nodes or choose another port.");
+                + names(local.keySet()) + ". Stop one of the nodes or choose another port.");
     }
 
-    private static boolean isLocal(String address) {
-        try {
-            InetAddress resolved = InetAddress.getByName(address);
-            return resolved.isLoopbackAddress() || NetworkInterface.getByInetAddress(resolved) != null;
-        } catch (UnknownHostException | SocketException e) {
-            return false; // For example, the host name does not resolve yet.
+    /**
+     * Returns the members that have an address of this machine. If a member is named after this machine, waits for that
+     * member: an outdated DNS record could otherwise give the node the identity of the address's previous owner.
+     */
+    private static Map<Member, InetAddress> awaitLocal(List<Member> candidates, Duration timeout) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        String machine = firstLabel(hostName());
+        List<Member> namesakes = candidates.stream()
+                .filter(member ->
+                        isHostName(member.name()) && firstLabel(member.name()).equalsIgnoreCase(machine))
+                .toList();
+        List<Member> awaited = namesakes.isEmpty() ? candidates : namesakes;
+        for (int attempt = 0; ; attempt++) {
+            Map<Member, InetAddress> local = localAmong(awaited);
+            if (!local.isEmpty()) {
+                // Members that are given as IP addresses can share the machine.
+                local.putAll(localAmong(candidates.stream()
+                        .filter(member -> !isHostName(member.name()))
+                        .toList()));
+                return local;
+            }
+            if (System.nanoTime() - deadlineNanos >= 0
+                    || awaited.stream().noneMatch(member -> isHostName(member.name()))) {
+                throw new IllegalStateException(
+                        "This machine has none of the addresses " + names(awaited)
+                                + ". Add one of its addresses to the members, or select its member with NodeBuilder.localAddress.");
+            }
+            if (attempt == 0) {
+                LOG.warn("Waiting until a name resolves to an address of this machine: {}", names(awaited));
+            }
+            try {
+                Thread.sleep(RETRY_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("Interrupted while waiting for the node's host name.", e);
+            }
         }
     }
 
-    private static @Nullable Socket claim(String address, int port) {
-        Socket claim = new Socket();
+    private static Map<Member, InetAddress> localAmong(List<Member> members) {
+        Map<Member, InetAddress> local = new LinkedHashMap<>();
+        for (Member member : members) {
+            InetAddress address = localAddress(member.name());
+            if (address != null) {
+                local.put(member, address);
+            }
+        }
+        return local;
+    }
+
+    private static @Nullable InetAddress localAddress(String name) {
         try {
-            claim.setReuseAddress(false);
-            claim.bind(new InetSocketAddress(address, port));
-            // This bind fails if a Corosync daemon or another node already uses the UDP port.
-            new DatagramSocket(new InetSocketAddress(address, port)).close();
-            return claim;
-        } catch (IOException e) {
-            close(claim);
+            for (InetAddress address : JvmResolver.addresses(name)) {
+                if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+                    return address;
+                }
+            }
             return null;
+        } catch (UnknownHostException | SocketException e) {
+            return null; // For example, the host name does not resolve yet.
         }
     }
 
-    private static void close(Socket socket) {
+    /** @param udpPort a port that must be free at the same address, or 0 */
+    private static ServerSocket claim(InetSocketAddress address, int udpPort) throws IOException {
+        ServerSocket server = new ServerSocket();
         try {
-            socket.close();
+            server.bind(address);
+            if (udpPort != 0) {
+                // This bind fails if a Corosync daemon or another node already uses the UDP port.
+                new DatagramSocket(new InetSocketAddress(address.getAddress(), udpPort)).close();
+            }
+            return server;
         } catch (IOException e) {
-            throw new AssertionError("closing an unconnected socket failed", e);
+            server.close();
+            throw e;
         }
     }
 
-    Member member() {
-        return member;
+    /** Returns this machine's host name without asking DNS, or an empty string if it is unknown. */
+    static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException e) {
+            return Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
+        }
+    }
+
+    static boolean isHostName(String address) {
+        return address.indexOf(':') < 0 && address.chars().anyMatch(Character::isLetter);
+    }
+
+    private static String firstLabel(String name) {
+        return name.split("\\.", 2)[0];
+    }
+
+    private static String names(Collection<Member> members) {
+        return members.stream().map(Member::name).collect(Collectors.joining(", "));
     }
 
     /** Closes the TCP socket that reserves the address, so that another node can use the address. */
     void release() {
-        if (claim != null) {
-            close(claim);
+        try {
+            if (server != null) {
+                server.close();
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot close {}: {}", server, e.toString());
         }
     }
 }

@@ -2,6 +2,7 @@ package carousel.embedded;
 
 import carousel.framework.LoopbackNetwork;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -54,11 +55,11 @@ public final class LoopbackCluster implements AutoCloseable {
             for (String address : addresses) {
                 NodeBuilder builder = Carousel.cluster("loopback")
                         .members(addresses)
-                        .local(address)
+                        .localAddress(address)
                         .links(LoopbackNetwork.LINK_KEYS)
-                        .set("totem.token", "1000")
-                        .set("totem.token_coefficient", "0");
-                starts.add(starters.submit(builder::join));
+                        .failureTimeout(Duration.ofSeconds(1))
+                        .awaitMajority(false);
+                starts.add(starters.submit(() -> builder.start()));
             }
             IllegalStateException failure = null;
             for (Future<ClusterNode> start : starts) {

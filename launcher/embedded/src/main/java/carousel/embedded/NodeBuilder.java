@@ -1,33 +1,40 @@
 package carousel.embedded;
 
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.node.Node;
 import carousel.framework.ConfigurationText;
-import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Configures and starts an embedded node. Created by {@link Carousel#cluster}. Not thread-safe.
  *
- * <p>All members must use the same settings, except for {@link #local}, {@link #state}, {@link #timeout} and {@link
- * #closeAtExit}. By default, traffic is unencrypted and votequorum gives each member one vote. Other settings have
+ * <p>All members must use the same settings, except for {@link #localAddress}, {@link #dataDirectory}, {@link #executor},
+ * {@link #timeout}, {@link #awaitMajority} and {@link #closeAtExit}.
+ * By default, traffic is unencrypted and votequorum gives each member one vote. Other settings have
  * Corosync's defaults.
  *
  * <pre>{@code
  * ClusterNode node = Carousel.cluster("orders")
  *         .member(1, "10.0.0.1", "192.168.7.1")
  *         .member(2, "10.0.0.2", "192.168.7.2")
- *         .key(Path.of("/etc/orders/authkey"))
- *         .join();
+ *         .sharedSecret(Path.of("/etc/orders/authkey"))
+ *         .start();
  * }</pre>
  */
 public final class NodeBuilder {
@@ -36,17 +43,28 @@ public final class NodeBuilder {
 
     private static final int MAX_PORT = 65_535;
 
+    private static final Duration MIN_FAILURE_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration MAX_FAILURE_TIMEOUT = Duration.ofMinutes(10);
+
     private final ConfigurationText text = new ConfigurationText();
-    private final Map<Integer, Member> members = new TreeMap<>();
     private final Map<String, String> links = new LinkedHashMap<>();
+    private MemberList members;
+    private @Nullable Discovery discovery;
+    private Transport transport = Transport.UDP;
     private int port = DEFAULT_PORT;
     private @Nullable String local;
     private byte @Nullable [] key;
-    private @Nullable Path state;
+    private @Nullable Path dataDirectory;
+    private @Nullable Executor executor;
+    private @Nullable SortedSet<Integer> voters;
+    private @Nullable Duration operationTimeout;
+    private OptionalLong maxStateBytes = OptionalLong.empty();
+    private boolean awaitsMajority = true;
     private Duration timeout = Carousel.DEFAULT_TIMEOUT;
     private boolean closeAtExit = true;
 
     NodeBuilder(String cluster) {
+        members = MemberList.empty(cluster);
         set("totem.version", "2");
         set("totem.cluster_name", cluster);
         set("totem.transport", "knet");
@@ -60,8 +78,8 @@ public final class NodeBuilder {
      * not the order of the arguments. Adding an address can therefore change the ids of other members; use {@link
      * #member} for ids that stay fixed.
      *
-     * <p>Host names are resolved only when the configuration is read. Every name must resolve when the node starts, and
-     * a running node rejects a member that returns with a different address.
+     * <p>A host name need not resolve yet, and may get a new address while its member is down. Once members have been
+     * added or removed at run time, the node uses the cluster's current list instead of this one.
      *
      * @param addresses IP addresses or host names
      * @throws IllegalArgumentException if no address is given, or an address is malformed or repeated
@@ -79,41 +97,61 @@ public final class NodeBuilder {
     }
 
     /**
-     * Adds one member. See {@link #members} for the limits of host names.
+     * Adds one member. See {@link #members} for host names.
      *
-     * @param id the node id, 1 or higher
+     * @param id the node id, 1 to 65535
      * @param addresses one address per link, in the same link order for all members
      * @throws IllegalArgumentException if the id or an address is invalid or belongs to another member, or if no
      *     address is given
      */
     public NodeBuilder member(int id, String... addresses) {
-        if (id < 1 || members.containsKey(id)) {
-            throw new IllegalArgumentException("The node id " + id + " is invalid. Ids must be unique and at least 1.");
-        }
-        if (addresses.length == 0) {
-            throw new IllegalArgumentException("Member " + id + " has no address, expected one for each link.");
-        }
-        for (String address : addresses) {
-            if (!address.matches("[\\w.:%-]+")) {
-                throw new IllegalArgumentException(
-                        "The address \"" + address + "\" is neither an IP address nor a host name.");
-            }
-            if (members.values().stream().anyMatch(other -> other.addresses().contains(address))) {
-                throw new IllegalArgumentException("Two members have the address " + address + ".");
-            }
-        }
-        members.put(id, new Member(id, addresses[0], List.of(addresses)));
+        members = members.with(id, List.of(addresses));
         return this;
     }
 
-    /** Selects the local member by its first address. The default is the member whose address this machine has. */
-    public NodeBuilder local(String address) {
+    /**
+     * Takes the members from a Kubernetes StatefulSet, instead of {@link #members}. The pod {@code orders-0} has the node
+     * id 1 and the address {@code orders-0.SERVICE}. Each pod finds its own ordinal in its host name.
+     *
+     * @param service the DNS name of the StatefulSet's headless service
+     * @param initialSize the number of pods that form the cluster at its first start. Keep it when the cluster is resized;
+     *     further pods wait until a member adds them
+     * @throws IllegalArgumentException if the name is malformed, or the size is not between 1 and 128
+     */
+    public NodeBuilder discover(String service, int initialSize) {
+        discovery = new Discovery(service, initialSize);
+        return this;
+    }
+
+    /** Sets the protocol of all links. The default is UDP. */
+    public NodeBuilder transport(Transport protocol) {
+        transport = protocol;
+        return this;
+    }
+
+    /**
+     * Selects the local member by its first address. The default is the member whose address this machine has. With
+     * {@link #discover}, pass the name of the pod.
+     */
+    public NodeBuilder localAddress(String address) {
         local = address;
         return this;
     }
 
     /**
-     * Sets the UDP port of all links. The default is 5405. Clusters that share a machine need different ports.
+     * Calls {@link #localAddress}.
+     *
+     * @deprecated Use {@link #localAddress}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public NodeBuilder local(String address) {
+        return localAddress(address);
+    }
+
+    /**
+     * Sets the port of all links. The default is 5405. Clusters that share a machine need different ports. Nodes also
+     * fetch each other's member lists over TCP: on this port if the transport is UDP, and otherwise on the next port.
      *
      * @throws IllegalArgumentException if the port is not between 1 and 65535
      */
@@ -126,33 +164,60 @@ public final class NodeBuilder {
     }
 
     /**
-     * Encrypts and authenticates all cluster traffic with aes256 and sha256. By default, traffic is unencrypted.
+     * Encrypts and authenticates all cluster traffic with aes256 and sha256, or with {@link Transport#TLS}. By default,
+     * traffic is unencrypted.
      *
      * @param secret the shared key, 128 to 4096 bytes; the array is copied
      * @throws IllegalArgumentException if the key is too short or too long
      */
-    public NodeBuilder key(byte[] secret) {
-        if (secret.length < CryptoSettings.MIN_KEY_BYTES || secret.length > CryptoSettings.MAX_KEY_BYTES) {
-            throw new IllegalArgumentException("The key has " + secret.length + " bytes, expected "
-                    + CryptoSettings.MIN_KEY_BYTES + " to " + CryptoSettings.MAX_KEY_BYTES + ".");
-        }
-        key = secret.clone();
+    public NodeBuilder sharedSecret(byte[] secret) {
+        key = checkKey(secret).clone();
         set("totem.crypto_cipher", "aes256");
         return set("totem.crypto_hash", "sha256");
     }
 
+    private static byte[] checkKey(byte[] secret) {
+        if (secret.length < CryptoSettings.MIN_KEY_BYTES || secret.length > CryptoSettings.MAX_KEY_BYTES) {
+            throw new IllegalArgumentException("The key has " + secret.length + " bytes, expected "
+                    + CryptoSettings.MIN_KEY_BYTES + " to " + CryptoSettings.MAX_KEY_BYTES + ".");
+        }
+        return secret;
+    }
+
     /**
-     * Reads the key for {@link #key(byte[])} from a file, as written by {@code corosync-keygen} or {@code carousel
+     * Reads the key for {@link #sharedSecret(byte[])} from a file, as written by {@code corosync-keygen} or {@code carousel
      * keygen}.
      *
      * @throws IllegalArgumentException if the file cannot be read, or is too short or too long
      */
-    public NodeBuilder key(Path file) {
+    public NodeBuilder sharedSecret(Path file) {
         try {
-            return key(Files.readAllBytes(file));
+            return sharedSecret(Files.readAllBytes(file));
         } catch (IOException e) {
             throw new IllegalArgumentException("The key file " + file + " cannot be read: " + e + ".", e);
         }
+    }
+
+    /**
+     * Calls {@link #sharedSecret(byte[])}.
+     *
+     * @deprecated Use {@link #sharedSecret(byte[])}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public NodeBuilder key(byte[] secret) {
+        return sharedSecret(secret);
+    }
+
+    /**
+     * Calls {@link #sharedSecret(Path)}.
+     *
+     * @deprecated Use {@link #sharedSecret(Path)}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public NodeBuilder key(Path file) {
+        return sharedSecret(file);
     }
 
     /**
@@ -168,18 +233,109 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the directory for the files that outlive the node: its last ring number, its configuration and its key. Each
-     * node needs its own directory. The default is a temporary directory that is deleted when the node closes.
-     *
-     * <p>Set this if you use fencing tokens. They are derived from the ring number, so without a persistent directory
-     * they can go backwards after all nodes restart.
+     * Sets the directory for the data that outlives the node: the replicated state, the member list, the last ring number
+     * and the key. Each node needs its own directory. The default is a temporary directory that is deleted when the node
+     * closes, so all data is lost if all members stop.
      */
-    public NodeBuilder state(Path directory) {
-        state = directory;
+    public NodeBuilder dataDirectory(Path directory) {
+        dataDirectory = directory;
         return this;
     }
 
-    /** Sets the timeout for {@link #join} and {@link ClusterNode#awaitMembers}. The default is 60 seconds. */
+    /**
+     * Calls {@link #dataDirectory}.
+     *
+     * @deprecated Use {@link #dataDirectory}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public NodeBuilder state(Path directory) {
+        return dataDirectory(directory);
+    }
+
+    /**
+     * Sets the executor for the listeners and futures of locks, maps and counters. The node never shuts it down. By
+     * default, the node uses threads of its own.
+     */
+    public NodeBuilder executor(Executor callbacks) {
+        executor = callbacks;
+        return this;
+    }
+
+    /**
+     * Selects the members that vote on the changes of locks, maps and counters when the cluster first starts. The default
+     * is all members. The other members can use them without voting, or be Corosync daemons.
+     *
+     * @throws IllegalArgumentException if no id is given, or an id is below 1
+     */
+    public NodeBuilder voters(int... nodeIds) {
+        SortedSet<Integer> ids = new TreeSet<>();
+        for (int id : nodeIds) {
+            ids.add(id);
+        }
+        if (ids.isEmpty() || ids.first() < 1) {
+            throw new IllegalArgumentException(
+                    "The voters are " + ids + ", expected one or more node ids of at least 1.");
+        }
+        voters = Collections.unmodifiableSortedSet(ids);
+        return this;
+    }
+
+    /**
+     * Sets how long an operation on a lock, map or counter may take. The default is 30 seconds.
+     *
+     * @throws IllegalArgumentException if the timeout is not positive
+     */
+    public NodeBuilder operationTimeout(Duration duration) {
+        if (duration.isNegative() || duration.isZero()) {
+            throw new IllegalArgumentException("The operation timeout is " + duration + ", expected more than 0.");
+        }
+        operationTimeout = duration;
+        return this;
+    }
+
+    /**
+     * Sets the limit on the replicated state, which every member keeps in memory. The default is 64 MiB.
+     *
+     * @throws IllegalArgumentException if the limit is not positive
+     */
+    public NodeBuilder maxStateBytes(long bytes) {
+        if (bytes < 1) {
+            throw new IllegalArgumentException("The state limit is " + bytes + " bytes, expected at least 1.");
+        }
+        maxStateBytes = OptionalLong.of(bytes);
+        return this;
+    }
+
+    /**
+     * Sets how long a member may be silent before the others form a ring without it. This sets {@code totem.token} and
+     * makes it independent of the number of members. The default is 3 seconds, plus 650 ms for each member after the
+     * second. Choose a timeout above the application's longest garbage collection pause.
+     *
+     * @throws IllegalArgumentException if the timeout is not between 500 ms and 10 minutes
+     */
+    public NodeBuilder failureTimeout(Duration duration) {
+        if (duration.compareTo(MIN_FAILURE_TIMEOUT) < 0 || duration.compareTo(MAX_FAILURE_TIMEOUT) > 0) {
+            throw new IllegalArgumentException("The failure timeout is " + duration + ", expected "
+                    + MIN_FAILURE_TIMEOUT.toMillis() + " ms to " + MAX_FAILURE_TIMEOUT.toMinutes() + " minutes.");
+        }
+        set("totem.token", Long.toString(duration.toMillis()));
+        return set("totem.token_coefficient", "0");
+    }
+
+    /**
+     * Sets whether {@link #start} waits for a majority of the members. The default is true. Pass false if the application
+     * must start while the other members are down.
+     */
+    public NodeBuilder awaitMajority(boolean waits) {
+        awaitsMajority = waits;
+        return this;
+    }
+
+    /**
+     * Sets the timeout for each step of {@link #start}, for {@link ClusterNode#awaitMembers} and for a change of the
+     * members. The default is 60 seconds.
+     */
     public NodeBuilder timeout(Duration duration) {
         timeout = duration;
         return this;
@@ -212,45 +368,121 @@ public final class NodeBuilder {
     }
 
     /**
-     * Starts the node and blocks until it is in a ring. Use {@link ClusterNode#awaitMembers} to wait for the other
-     * members.
+     * Starts the node and blocks until it is in a ring with a majority of the members, unless {@link #awaitMajority} is
+     * false.
      *
-     * @return the running node, which may still be alone in its ring
-     * @throws IllegalStateException if the node cannot start or the timeout expires; the message gives the reason
+     * @return the running node
+     * @throws IllegalStateException if the node cannot start or the {@link #timeout} expires. The node is then closed,
+     *     and the message gives the reason
      */
+    public ClusterNode start() {
+        return start(awaitsMajority);
+    }
+
+    /**
+     * Starts the node and blocks until it is in a ring, in which it may be alone.
+     *
+     * @deprecated Use {@link #start}, with {@link #awaitMajority} if the node should not wait for other members.
+     */
+    @Deprecated
     public ClusterNode join() {
-        LocalMember self = LocalMember.find(List.copyOf(members.values()), local, port);
+        return start(false);
+    }
+
+    private ClusterNode start(boolean withMajority) {
+        byte[] clusterKey = clusterKey();
+        MemberList configured = members;
+        // A TCP link occupies the port itself.
+        int listPort = transport == Transport.UDP ? port : port % MAX_PORT + 1;
+        LocalMember self;
+        if (discovery == null) {
+            self = LocalMember.find(configured.members(), local, port, listPort, timeout);
+        } else if (configured.addresses().isEmpty()) {
+            String hostName = local == null ? LocalMember.hostName() : local;
+            configured = discovery.initialMembers(members.cluster(), hostName);
+            self = LocalMember.find(List.of(discovery.self(hostName)), null, port, listPort, timeout);
+        } else {
+            throw new IllegalStateException("Both members and discovery are configured, expected only one of them.");
+        }
         NodeHome home;
         try {
-            home = new NodeHome(state);
+            home = new NodeHome(
+                    dataDirectory,
+                    new StateOptions(
+                            Optional.ofNullable(executor),
+                            Optional.ofNullable(voters),
+                            Optional.ofNullable(operationTimeout),
+                            maxStateBytes,
+                            withMajority));
         } catch (IllegalStateException e) {
             self.release();
             throw e;
         }
-        home.holdClaim(self::release);
-        Path configuration;
+        NodeFiles files = files(home.directory());
+        RingMembers ring = new RingMembers(
+                configured,
+                self.member(),
+                discovery == null ? null : discovery.service(),
+                files,
+                new ListExchange(configured.cluster(), listPort, new ListFrames(clusterKey)),
+                timeout);
+        home.hold(self, ring);
         try {
-            configuration = write(home.directory());
+            if (key != null) {
+                files.writeKey(key);
+            }
+            ring.prepare(self.server());
         } catch (IOException e) {
             home.close();
             throw new IllegalStateException(
-                    "Cannot write to the state directory " + home.directory() + ": " + e + ".", e);
+                    "Cannot write to the data directory " + home.directory() + ": " + e + ".", e);
+        } catch (RuntimeException e) {
+            home.close();
+            throw e;
         }
-        return ClusterNode.start(self.member().name(), configuration, home, timeout, closeAtExit);
+        ClusterNode node = ClusterNode.start(self.member().name(), files.configuration(), home, timeout, closeAtExit);
+        try {
+            ring.attach(node.cpg(), node.service(Node.class));
+        } catch (RuntimeException e) {
+            node.close();
+            throw e;
+        }
+        return withMajority ? Majority.await(node, timeout, ring::conflict) : node;
     }
 
-    private Path write(Path directory) throws IOException {
-        ConfigurationText file = new ConfigurationText(text);
-        if (key != null) {
-            Path secret = directory.resolve("authkey");
-            Files.deleteIfExists(secret);
-            Files.createFile(
-                    secret, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            Files.write(secret, key);
-            file.set("totem.keyfile", secret.toString());
+    private NodeFiles files(Path directory) {
+        ConfigurationText settings = new ConfigurationText(text);
+        if (key != null && transport == Transport.TLS) { // TLS already encrypts every packet.
+            settings.set("totem.crypto_cipher", "none");
+            settings.set("totem.crypto_hash", "none");
         }
-        Map<String, String> keys = new LinkedHashMap<>(links);
-        keys.put("mcastport", Integer.toString(port));
-        return Files.writeString(directory.resolve("corosync.conf"), file.text(List.copyOf(members.values()), keys));
+        Map<String, String> linkKeys = new LinkedHashMap<>(links);
+        linkKeys.put("mcastport", Integer.toString(port));
+        if (transport != Transport.UDP) {
+            linkKeys.put("knet_transport", transport.name().toLowerCase(Locale.ROOT));
+        }
+        return new NodeFiles(directory, settings, linkKeys);
+    }
+
+    /** Returns the key that authenticates the ring, even if it was configured with {@link #set}, or null if none does. */
+    private byte @Nullable [] clusterKey() {
+        if (key != null
+                || (transport != Transport.TLS
+                        && text.value("totem", "crypto_hash").equals("none"))) {
+            return key;
+        }
+        String file = text.value("totem", "keyfile");
+        if (file.isEmpty() && !text.value("totem", "key").isEmpty()) {
+            return text.value("totem", "key").getBytes(StandardCharsets.UTF_8);
+        }
+        if (file.isEmpty() && transport == Transport.TLS) {
+            throw new IllegalStateException("The transport TLS needs a key. Pass one to NodeBuilder.sharedSecret.");
+        }
+        Path path = Path.of(file.isEmpty() ? "/etc/corosync/authkey" : file);
+        try {
+            return checkKey(Files.readAllBytes(path));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalStateException("The key file " + path + " cannot be used: " + e + ".", e);
+        }
     }
 }

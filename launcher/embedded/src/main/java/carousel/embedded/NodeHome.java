@@ -1,31 +1,43 @@
 package carousel.embedded;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The resources that a node holds while it runs: its state directory and the socket that reserves its address. */
+/** The resources that a node holds while it runs: its directory, its member list and the socket that reserves its address. */
 final class NodeHome implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
 
     private final Path directory;
     private final boolean temporary;
-    private @Nullable Closeable address;
+    private final StateOptions options;
+    private @Nullable LocalMember local;
+    private @Nullable RingMembers members;
+
+    /** Creates the home of a node that has no builder. */
+    NodeHome(@Nullable Path chosen) {
+        this(chosen, StateOptions.DEFAULTS);
+    }
 
     /**
-     * Creates the state directory.
+     * Creates the directory.
      *
      * @param chosen the directory, or null for a temporary one that is deleted on close
      * @throws IllegalStateException if the directory cannot be created
      */
-    NodeHome(@Nullable Path chosen) {
+    NodeHome(@Nullable Path chosen, StateOptions options) {
+        this.options = options;
         temporary = chosen == null;
         try {
             // A temporary directory is accessible only to its owner, which matters because it may hold the key.
@@ -34,7 +46,7 @@ final class NodeHome implements AutoCloseable {
                     : Files.createDirectories(chosen).toAbsolutePath();
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "Cannot create the state directory: " + e + ". Choose another with NodeBuilder.state.", e);
+                    "Cannot create the data directory: " + e + ". Choose another with NodeBuilder.dataDirectory.", e);
         }
     }
 
@@ -42,18 +54,54 @@ final class NodeHome implements AutoCloseable {
         return directory;
     }
 
-    /** Keeps the reservation of the node's address until this object is closed. */
-    void holdClaim(Closeable claim) {
-        address = claim;
+    /** Returns the directory if it outlives the node. */
+    Optional<Path> dataDirectory() {
+        return temporary ? Optional.empty() : Optional.of(directory);
+    }
+
+    /** Returns the executor that the application has supplied for its callbacks. */
+    Optional<Executor> executor() {
+        return options.executor();
+    }
+
+    Optional<SortedSet<Integer>> voters() {
+        return options.voters();
+    }
+
+    Optional<Duration> operationTimeout() {
+        return options.operationTimeout();
+    }
+
+    OptionalLong maxStateBytes() {
+        return options.maxStateBytes();
+    }
+
+    /** Returns whether the node's start waits for a majority. */
+    boolean awaitsMajority() {
+        return options.awaitsMajority();
+    }
+
+    /** Returns the member list, or empty if the node was started from a configuration file. */
+    Optional<RingMembers> members() {
+        return Optional.ofNullable(members);
+    }
+
+    /** Keeps the reservation of the node's address and the member list until this object is closed. */
+    void hold(LocalMember claim, RingMembers list) {
+        local = claim;
+        members = list;
     }
 
     @Override
     public void close() {
+        if (members != null) {
+            members.close();
+        }
+        if (local != null) {
+            local.release();
+        }
         try {
-            if (address != null) {
-                address.close();
-            }
-            if (temporary) {
+            if (temporary && Files.exists(directory)) {
                 deleteRecursively(directory);
             }
         } catch (IOException e) {

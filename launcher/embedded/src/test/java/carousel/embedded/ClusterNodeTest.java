@@ -98,6 +98,7 @@ class ClusterNodeTest {
 
     /** Simulates an application that is started several times on one machine. */
     @Test
+    @SuppressWarnings("deprecation") // The released method returns without a majority.
     void applicationsOnOneMachineTakeNextFreeAddress() {
         String[] addresses = {two, one};
         try (ClusterNode first = Carousel.join("turns", addresses);
@@ -116,16 +117,17 @@ class ClusterNodeTest {
         NodeBuilder builder = Carousel.cluster("sealed").members(one, two);
         byte[] key = new byte[128];
         key[7] = 1;
-        try (ClusterNode first = builder.key(key).local(one).join()) {
+        try (ClusterNode first =
+                builder.sharedSecret(key).localAddress(one).awaitMajority(false).start()) {
             NodeBuilder wrongKey = Carousel.cluster("sealed")
                     .members(one, two)
-                    .key(new byte[128])
-                    .local(two)
+                    .sharedSecret(new byte[128])
+                    .localAddress(two)
                     .timeout(Duration.ofSeconds(3));
-            try (ClusterNode other = wrongKey.join()) {
+            try (ClusterNode other = wrongKey.awaitMajority(false).start()) {
                 assertThrows(IllegalStateException.class, () -> other.awaitMembers(2));
             }
-            try (ClusterNode second = builder.local(two).join()) {
+            try (ClusterNode second = builder.localAddress(two).start()) {
                 second.awaitMembers(2);
                 assertEquals("hello", take(join(second, "hello")));
                 String crypto = first.status().cryptoModel();
@@ -158,7 +160,7 @@ class ClusterNodeTest {
                     }
                 }
                 """.formatted(key, one));
-        try (ClusterNode node = Carousel.join(file, "here")) {
+        try (ClusterNode node = Carousel.start(file, "here")) {
             assertEquals(
                     "7 here filed",
                     node.id() + " " + node.name() + " " + node.status().clusterName());
@@ -178,7 +180,7 @@ class ClusterNodeTest {
     @SuppressWarnings("deprecation")
     void deprecatedPatienceSetsTimeout() {
         NodeBuilder builder =
-                Carousel.cluster("alone").members(one, two).local(one).timeout(Duration.ofSeconds(30));
+                Carousel.cluster("alone").members(one, two).localAddress(one).timeout(Duration.ofSeconds(30));
         String error = String.valueOf(assertThrows(IllegalStateException.class, builder.patience(Duration.ZERO)::join)
                 .getMessage());
         assertTrue(error.contains("did not join a ring"), error);
@@ -190,9 +192,9 @@ class ClusterNodeTest {
         InetSocketAddress address = new InetSocketAddress(network.address(1, 0), 5405);
         try (DatagramSocket other = new DatagramSocket(address)) {
             assertEquals(address, other.getLocalSocketAddress());
-            NodeBuilder builder = Carousel.cluster("taken").members(one, two).local(one);
+            NodeBuilder builder = Carousel.cluster("taken").members(one, two).localAddress(one);
             String error = String.valueOf(
-                    assertThrows(IllegalStateException.class, builder::join).getMessage());
+                    assertThrows(IllegalStateException.class, builder::start).getMessage());
             assertTrue(error.contains(one + ":5405: Address already in use"), error);
         }
     }
@@ -200,13 +202,13 @@ class ClusterNodeTest {
     @Test
     void rejectsForeignOrInvalidAddresses() {
         String error = String.valueOf(assertThrows(
-                        IllegalStateException.class, () -> Carousel.join("elsewhere", "203.0.113.7", "203.0.113.8"))
+                        IllegalStateException.class, () -> Carousel.start("elsewhere", "203.0.113.7", "203.0.113.8"))
                 .getMessage());
         assertTrue(error.contains("203.0.113.7, 203.0.113.8"), error);
-        assertThrows(IllegalArgumentException.class, () -> Carousel.join("none"));
-        assertThrows(IllegalArgumentException.class, () -> Carousel.join("broken", "10.0.0.1\n}"));
+        assertThrows(IllegalArgumentException.class, () -> Carousel.start("none"));
+        assertThrows(IllegalArgumentException.class, () -> Carousel.start("broken", "10.0.0.1\n}"));
         assertThrows(IllegalArgumentException.class, () -> Carousel.cluster("a\nb: c"));
-        assertThrows(IllegalArgumentException.class, () -> Carousel.join("twice", "10.0.0.1", "10.0.0.1"));
+        assertThrows(IllegalArgumentException.class, () -> Carousel.start("twice", "10.0.0.1", "10.0.0.1"));
     }
 
     /** Ignores the idle threads of the common pool and the process reaper, which exit by themselves. */
@@ -214,7 +216,7 @@ class ClusterNodeTest {
     void closeStopsAllThreadsAndKeepsStateDirectory() throws IOException, InterruptedException {
         Path state = directory.resolve("state");
         try (ClusterNode node =
-                Carousel.cluster("closed").members(one).state(state).join()) {
+                Carousel.cluster("closed").members(one).dataDirectory(state).start()) {
             assertEquals(1, node.id());
         }
         assertTrue(Files.exists(state.resolve("corosync.conf")));

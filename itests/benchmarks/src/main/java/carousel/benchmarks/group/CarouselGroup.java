@@ -16,8 +16,9 @@ final class CarouselGroup implements Group {
     CarouselGroup(String address, Inbox inbox) {
         node = Carousel.cluster("bench")
                 .members(ADDRESSES.toArray(String[]::new))
-                .local(address)
-                .join();
+                .localAddress(address)
+                .awaitMajority(false)
+                .start();
         session = node.cpg().join("bench", new GroupListener() {
             @Override
             public void membershipChanged(GroupChange change) {

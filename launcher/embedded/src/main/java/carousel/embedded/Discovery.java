@@ -1,0 +1,60 @@
+package carousel.embedded;
+
+import carousel.framework.ConfigurationText.Member;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Derives the members of a Kubernetes StatefulSet from the name of its headless service. The result does not depend on
+ * which pods are visible in DNS, so pods that start in different partitions still have the same list.
+ *
+ * @param service the DNS name of the service
+ * @param initialSize the number of pods that form the cluster at its first start
+ */
+record Discovery(String service, int initialSize) {
+    private static final int MAX_INITIAL_SIZE = 128;
+    private static final Pattern POD = Pattern.compile("([^.]+)-(0|[1-9][0-9]{0,3})(\\..*)?");
+
+    Discovery {
+        if (!service.matches("[\\w-]+(\\.[\\w-]+)*\\.?") || !LocalMember.isHostName(service)) {
+            throw new IllegalArgumentException("The service \"" + service + "\" is not a DNS name.");
+        }
+        if (initialSize < 1 || initialSize > MAX_INITIAL_SIZE) {
+            throw new IllegalArgumentException(
+                    "The initial size is " + initialSize + ", expected 1 to " + MAX_INITIAL_SIZE + ".");
+        }
+    }
+
+    /** Returns the pod with this host name. */
+    Member self(String hostName) {
+        Matcher pod = parse(hostName);
+        return pod(pod.group(1), Integer.parseInt(pod.group(2)));
+    }
+
+    /** Returns the first pods of the StatefulSet to which the pod with this host name belongs. */
+    MemberList initialMembers(String cluster, String hostName) {
+        String statefulSet = parse(hostName).group(1);
+        MemberList list = MemberList.empty(cluster);
+        for (int ordinal = 0; ordinal < initialSize; ordinal++) {
+            Member pod = pod(statefulSet, ordinal);
+            list = list.with(pod.id(), pod.addresses());
+        }
+        return list;
+    }
+
+    private Member pod(String statefulSet, int ordinal) {
+        String name = statefulSet + "-" + ordinal + "." + service;
+        return new Member(ordinal + 1, name, List.of(name));
+    }
+
+    private static Matcher parse(String hostName) {
+        Matcher pod = POD.matcher(hostName);
+        if (!pod.matches()) {
+            throw new IllegalStateException(
+                    "The host name \"" + hostName + "\" has no ordinal, expected a name such as"
+                            + " orders-0. Run the application in a StatefulSet, or pass such a name to NodeBuilder.localAddress.");
+        }
+        return pod;
+    }
+}

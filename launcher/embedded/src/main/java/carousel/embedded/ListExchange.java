@@ -1,0 +1,133 @@
+package carousel.embedded;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import carousel.api.os.JvmResolver;
+import carousel.api.process.DaemonThreads;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches other nodes' member lists over TCP, and serves this node's list. Thread-safe.
+ *
+ * <p>The ring cannot do this: a node with an outdated list has no links to the new members, so it cannot complete the
+ * membership protocol with them, and members drop the packets of a node that they do not list. A request contains only
+ * the cluster name and never changes the node that serves it.
+ */
+final class ListExchange implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
+    private static final int CONNECT_TIMEOUT_MILLIS = 1000;
+    private static final int MAX_REQUEST_BYTES = 1024;
+    private static final int MAX_CONCURRENT_REQUESTS = 8;
+
+    private final String cluster;
+    private final int port;
+    private final ListFrames frames;
+    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("carousel-lists"));
+    private final Semaphore requestSlots = new Semaphore(MAX_CONCURRENT_REQUESTS);
+
+    /** The hosts with a fetch in flight. One fetch per host limits the threads that a stalled name server can block. */
+    private final Set<String> fetching = ConcurrentHashMap.newKeySet();
+
+    ListExchange(String cluster, int port, ListFrames frames) {
+        this.cluster = cluster;
+        this.port = port;
+        this.frames = frames;
+    }
+
+    /** Responds to requests until the socket is closed. */
+    void serve(ServerSocket server, Supplier<MemberList> list) {
+        threads.execute(() -> {
+            while (!server.isClosed() && !threads.isShutdown()) {
+                try {
+                    dispatch(server.accept(), list);
+                } catch (IOException e) {
+                    // A lasting error, such as a lack of file descriptors, must not make this thread spin.
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+                }
+            }
+        });
+    }
+
+    private void dispatch(Socket client, Supplier<MemberList> list) throws IOException {
+        if (!requestSlots.tryAcquire()) {
+            client.close();
+            return;
+        }
+        try {
+            threads.execute(() -> respond(client, list));
+        } catch (RejectedExecutionException e) {
+            client.close(); // The node is closing.
+        }
+    }
+
+    private void respond(Socket client, Supplier<MemberList> list) {
+        try (client) {
+            if (new String(frames.read(client, MAX_REQUEST_BYTES), UTF_8).equals(cluster)) {
+                frames.write(client, list.get().encode());
+            }
+        } catch (IOException e) {
+            LOG.debug("Rejected a request for the member list from {}: {}", client.getInetAddress(), e.getMessage());
+        } finally {
+            requestSlots.release();
+        }
+    }
+
+    /**
+     * Fetches the list from every address of these hosts, without blocking. Hosts that do not respond are skipped.
+     *
+     * @param receiver gets the host and its list, on any thread
+     * @return a future that completes when all hosts have been tried
+     */
+    CompletableFuture<Void> fetch(Collection<String> hosts, BiConsumer<String, MemberList> receiver) {
+        return CompletableFuture.allOf(hosts.stream()
+                .filter(fetching::add)
+                .map(host -> CompletableFuture.runAsync(() -> fetchFrom(host, receiver), threads))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private void fetchFrom(String host, BiConsumer<String, MemberList> receiver) {
+        try {
+            for (InetAddress address : JvmResolver.addresses(host)) {
+                try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+                    socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS);
+                    frames.write(socket, cluster.getBytes(UTF_8));
+                    MemberList list = MemberList.decode(frames.read(socket, MemberList.MAX_BYTES));
+                    if (list.cluster().equals(cluster)) {
+                        receiver.accept(host, list);
+                    }
+                } catch (IOException e) {
+                    LOG.debug("Cannot fetch the member list from {}: {}", address, e.getMessage());
+                }
+            }
+        } catch (UnknownHostException e) {
+            LOG.debug("Cannot fetch the member list from {}, which has no address", host);
+        } finally {
+            fetching.remove(host);
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,53 @@
+package carousel.embedded;
+
+import carousel.api.node.NodeStatus;
+import carousel.api.totem.RingState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Waits until a starting node is in a ring with a majority of its nodelist. */
+final class Majority {
+    private static final long POLL_MILLIS = 20;
+
+    private Majority() {}
+
+    /**
+     * Blocks until the node has a majority, and returns it. Closes the node if that fails.
+     *
+     * @param conflict supplies the reason why the other nodes do not accept this one, if one is known
+     * @throws IllegalStateException if the node stops, the timeout expires or the thread is interrupted
+     */
+    static ClusterNode await(ClusterNode node, Duration timeout, Supplier<Optional<String>> conflict) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        try {
+            for (NodeStatus status = node.status(); !isReached(status); status = node.status()) {
+                if (System.nanoTime() - deadlineNanos > 0) {
+                    throw new IllegalStateException("Timed out after " + timeout.toMillis()
+                            + " ms waiting for a majority of the members " + status.nodeNames()
+                            + ". The ring has the nodes "
+                            + status.ring().members() + ". "
+                            + conflict.get().orElse("Start more members, and check their addresses, port and key."));
+                }
+                Thread.sleep(POLL_MILLIS);
+            }
+            return node;
+        } catch (InterruptedException e) {
+            try (node) {
+                throw new IllegalStateException("Interrupted while waiting for a majority.", e);
+            } finally {
+                Thread.currentThread().interrupt();
+            }
+        } catch (RuntimeException e) {
+            try (node) {
+                throw e;
+            }
+        }
+    }
+
+    private static boolean isReached(NodeStatus status) {
+        return status.synchronised()
+                && status.ring().state() == RingState.OPERATIONAL
+                && 2 * status.ring().members().size() > status.nodeNames().size();
+    }
+}

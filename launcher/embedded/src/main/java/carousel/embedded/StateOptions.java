@@ -1,0 +1,18 @@
+package carousel.embedded;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.concurrent.Executor;
+
+/** The builder's options for locks, maps and counters. An empty value selects the default. */
+record StateOptions(
+        Optional<Executor> executor,
+        Optional<SortedSet<Integer>> voters,
+        Optional<Duration> operationTimeout,
+        OptionalLong maxStateBytes,
+        boolean awaitsMajority) {
+    static final StateOptions DEFAULTS =
+            new StateOptions(Optional.empty(), Optional.empty(), Optional.empty(), OptionalLong.empty(), false);
+}
