@@ -33,6 +33,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -62,6 +63,10 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     /** The C library's host name resolver. While this is null, the JVM's resolver is used. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable HostNames systemNames;
+
+    /** Starts the on-demand bundles that a text names, and waits for them. Only the launcher provides it. */
+    @Reference(target = "(carousel.demand=wait)", cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable Consumer<String> demand;
 
     /** The transports that bundles offer. A name occurs once for each provider. */
     private final List<String> offeredTransports = new CopyOnWriteArrayList<>();
@@ -294,6 +299,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
             problems.plain(e.text());
         }
         names.keepTrackedNames(running);
+        startProviders(keys);
         ClusterConfiguration next = new ConfigurationCheck(
                         keys,
                         host,
@@ -327,6 +333,16 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     }
 
     private ParsedFile parse(Path file) {
-        return FileParser.parse(file, host, authkey);
+        ParsedFile parsed = FileParser.parse(file, host, authkey);
+        startProviders(parsed.keys());
+        return parsed;
+    }
+
+    /** Starts the providers that these keys select, so that the checks find them. Do not call it on the event loop. */
+    private void startProviders(ConfigurationKeys keys) {
+        Consumer<String> launcher = demand;
+        if (launcher != null) {
+            launcher.accept(String.join(" ", keys.withPrefix("totem.").values()));
+        }
     }
 }
