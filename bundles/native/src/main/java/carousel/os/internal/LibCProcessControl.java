@@ -4,16 +4,13 @@ import carousel.api.os.ProcessControl;
 import carousel.api.os.SystemCallException;
 import com.sun.jna.Native;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Controls memory locking and scheduling with mlockall, sched_setscheduler and setpriority. */
 final class LibCProcessControl implements ProcessControl, AutoCloseable {
-    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
-
     private static final int MCL_CURRENT = 1;
     private static final int MCL_FUTURE = 2;
     /** Makes mlockall lock each page only when it is first touched. Requires Linux 4.4. */
@@ -33,14 +30,12 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
     private static final int CALLING_THREAD = 0;
     private static final int ESRCH = 3;
 
-    private static final long STOP_TIMEOUT_MILLIS = 3000;
-
     private static final Path PROCESS = Path.of("/proc/self");
 
     private final RootCgroup rootCgroup = new RootCgroup(Path.of("/sys/fs/cgroup"));
 
     /** Guarded by this. */
-    private @Nullable Thread budgetThread;
+    private @Nullable SupportThreadScheduler supportThreads;
 
     /**
      * Loads the C library.
@@ -114,37 +109,11 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
      * gets a turn even while the loop spins.
      */
     private synchronized void startBudget(int priority) {
-        if (budgetThread != null) {
-            return;
-        }
-        Thread thread = new Thread(() -> applyBudget(priority), "carousel-compilers");
-        thread.setDaemon(true);
-        budgetThread = thread;
-        thread.start();
-    }
-
-    private static void applyBudget(int priority) {
-        try {
-            schedule(CALLING_THREAD, priority);
-        } catch (SchedulingRefusedException e) {
-            LOGGER.warn("The JIT compiler threads keep their normal priority: {}", e.getMessage());
-            return;
-        }
-        SupportThreadBudget budget =
-                new SupportThreadBudget(new ProcessThreads(LibCProcessControl::scheduleSupportThread));
-        try {
-            budget.start(System.nanoTime());
-            // A bundle that this one replaces stops just after this one starts, and resets the threads when it does.
-            Thread.sleep(SupportThreadBudget.POLL_MILLIS);
-            budget.start(System.nanoTime());
-            while (true) {
-                Thread.sleep(SupportThreadBudget.POLL_MILLIS);
-                budget.poll(System.nanoTime());
-            }
-        } catch (InterruptedException e) {
-            LOGGER.debug("The JIT compiler threads return to normal priority, because the bundle stops.");
-        } finally {
-            budget.stop();
+        if (supportThreads == null) {
+            supportThreads = SupportThreadScheduler.start(() -> {
+                schedule(CALLING_THREAD, priority);
+                new SupportThreadBudget(new ProcessThreads(LibCProcessControl::scheduleSupportThread)).run();
+            });
         }
     }
 
@@ -152,29 +121,16 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
     private static void scheduleSupportThread(int threadId, int priority) {
         if (LibC.sched_setscheduler(threadId, priority > 0 ? SCHED_RR : SCHED_OTHER, new int[] {priority}) != 0
                 && Native.getLastError() != ESRCH) {
-            LOGGER.warn(
-                    "Cannot change the scheduling of JVM thread {}: {}",
-                    threadId,
-                    LibC.failure().getMessage());
+            throw new UncheckedIOException(LibC.failure());
         }
     }
 
-    /**
-     * Returns the JVM's support threads to normal scheduling, and waits for that, so that it cannot undo the work of a
-     * replacement bundle. Other threads keep their scheduling.
-     */
+    /** Returns the JVM's support threads to normal scheduling. Other threads keep their scheduling. */
     @Override
     public synchronized void close() {
-        Thread thread = budgetThread;
-        budgetThread = null;
-        if (thread == null) {
-            return;
-        }
-        thread.interrupt();
-        try {
-            thread.join(STOP_TIMEOUT_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (supportThreads != null) {
+            supportThreads.close();
+            supportThreads = null;
         }
     }
 

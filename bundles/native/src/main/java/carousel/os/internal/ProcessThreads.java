@@ -4,10 +4,12 @@ import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -39,6 +41,10 @@ final class ProcessThreads implements SupportThreadBudget.Threads {
             "Reference Handl",
             "VM Periodic Tas");
 
+    static final long NO_THREAD = -1;
+
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int CLOCK_MONOTONIC = 1;
     private static final int CLOCK_PROCESS_CPUTIME_ID = 2;
 
     /** The low three bits of the id of a thread's CPU clock; see pthread_getcpuclockid(3). */
@@ -53,11 +59,25 @@ final class ProcessThreads implements SupportThreadBudget.Threads {
         void setPriority(int threadId, int priority);
     }
 
+    /** A support thread, with its real-time priority and its CPU time at the last reading. */
+    private static final class SupportThread {
+        final int id;
+        final int priority;
+        long cpuNanos;
+
+        SupportThread(int id, int priority, long cpuNanos) {
+            this.id = id;
+            this.priority = priority;
+            this.cpuNanos = cpuNanos;
+        }
+    }
+
     private final Scheduler scheduler;
     private final long[] timespec = new long[2];
+    private SupportThread[] supportThreads = {};
 
-    /** Whether each thread of the last scan is a support thread. It saves reading every name at each scan. */
-    private Map<Integer, Boolean> known = Map.of();
+    /** The other threads of the last scan. It saves reading every name at each scan. */
+    private Set<Integer> otherThreads = Set.of();
 
     ProcessThreads(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -91,46 +111,90 @@ final class ProcessThreads implements SupportThreadBudget.Threads {
     }
 
     @Override
-    public int[] supportThreads() {
-        Map<Integer, Boolean> current = new HashMap<>();
+    public void scan() {
+        List<SupportThread> support = new ArrayList<>();
+        Set<Integer> others = new HashSet<>();
         for (int threadId : all()) {
-            Boolean support = known.get(threadId);
-            current.put(threadId, support == null ? SUPPORT_THREADS.contains(name(threadId)) : support);
+            String name = otherThreads.contains(threadId) ? "" : name(threadId);
+            if (SUPPORT_THREADS.contains(name)) {
+                int priority = name.equals(OPTIMISING_COMPILER) ? OPTIMISING_COMPILER_PRIORITY : SUPPORT_PRIORITY;
+                support.add(new SupportThread(threadId, priority, cpuNanos(threadId)));
+            } else {
+                others.add(threadId);
+            }
         }
-        known = current;
-        return current.keySet().stream()
-                .filter(threadId -> current.getOrDefault(threadId, false))
-                .mapToInt(Integer::intValue)
-                .toArray();
+        supportThreads = support.toArray(new SupportThread[0]);
+        otherThreads = others;
     }
 
     @Override
-    public boolean isRunnable(int threadId) {
+    public long takeCpuNanos() {
+        long usedNanos = 0;
+        for (SupportThread thread : supportThreads) {
+            long cpuNanos = cpuNanos(thread.id);
+            usedNanos += Math.max(0, cpuNanos - thread.cpuNanos);
+            thread.cpuNanos = cpuNanos;
+        }
+        return usedNanos;
+    }
+
+    @Override
+    public boolean isAnyRunnable() {
+        for (SupportThread thread : supportThreads) {
+            if (isRunnable(thread.id)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static boolean isRunnable(int threadId) {
         String stat = read(threadId + "/stat");
         return stat.startsWith("R", stat.lastIndexOf(')') + 2);
     }
 
-    @Override
-    public long cpuNanos(int threadId) {
-        return clockNanos((~threadId << 3) | THREAD_CLOCK_BITS);
+    /** Returns the CPU time that a thread has used, or {@link #NO_THREAD} if this process has no such thread. */
+    long cpuNanos(int threadId) {
+        return LibC.clock_gettime((~threadId << 3) | THREAD_CLOCK_BITS, timespec) == 0
+                ? TimeUnit.SECONDS.toNanos(timespec[0]) + timespec[1]
+                : NO_THREAD;
     }
 
     @Override
-    public long processCpuNanos() {
-        return clockNanos(CLOCK_PROCESS_CPUTIME_ID);
-    }
-
-    private long clockNanos(int clockId) {
-        return LibC.clock_gettime(clockId, timespec) == 0 ? TimeUnit.SECONDS.toNanos(timespec[0]) + timespec[1] : 0;
+    public void setRealTime(boolean realTime) {
+        for (SupportThread thread : supportThreads) {
+            // The thread may have exited since the scan, and Linux may have given its id to another process.
+            if (cpuNanos(thread.id) != NO_THREAD) {
+                scheduler.setPriority(thread.id, realTime ? thread.priority : 0);
+            }
+        }
     }
 
     @Override
-    public void setRealTime(int threadId, boolean realTime) {
-        // The name is checked again because Linux may have reused the id since the thread was first seen.
-        String name = name(threadId);
-        if (SUPPORT_THREADS.contains(name)) {
-            int priority = name.equals(OPTIMISING_COMPILER) ? OPTIMISING_COMPILER_PRIORITY : SUPPORT_PRIORITY;
-            scheduler.setPriority(threadId, realTime ? priority : 0);
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void sleep(long nanos) throws InterruptedException {
+        sleep(CLOCK_MONOTONIC, nanos); // Thread.sleep of Java 17 rounds up to milliseconds.
+    }
+
+    @Override
+    public void awaitProcessCpu(long nanos) throws InterruptedException {
+        sleep(CLOCK_PROCESS_CPUTIME_ID, nanos);
+    }
+
+    /** Notices an interrupt only after the sleep. A signal ends the sleep early, which is harmless. */
+    private void sleep(int clockId, long nanos) throws InterruptedException {
+        timespec[0] = nanos / SECOND_NANOS;
+        timespec[1] = nanos % SECOND_NANOS;
+        int error = LibC.clock_nanosleep(clockId, 0, timespec, 0);
+        if (error != 0 && error != LibC.EINTR) {
+            throw new UncheckedIOException(LibC.failure(error));
+        }
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
         }
     }
 }

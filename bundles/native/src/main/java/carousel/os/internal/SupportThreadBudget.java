@@ -1,134 +1,116 @@
 package carousel.os.internal;
 
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the JVM's support threads, such as the JIT compilers, at a low real-time priority, within a budget of CPU
- * time.
+ * Schedules the JVM's support threads, such as the JIT compilers, so that they neither block the event loop nor starve
+ * the host.
  *
  * <p>The event loop shares locks with these threads, and the JVM's locks have no priority inheritance. With normal
  * scheduling, a support thread that is preempted while it holds a lock blocks the loop until the other processes of the
- * host have had their turn. The budget keeps a long series of compilations from starving those processes.
+ * host have had their turn. With real-time scheduling, a series of compilations blocks those processes instead.
+ *
+ * <p>So the threads have a low real-time priority only while they have little work. When they exceed a small budget of
+ * CPU time, they compete with normal threads, and get real-time priority for one short turn per period. A turn is long
+ * enough to release a lock, so the loop waits for about one period at most.
  */
 final class SupportThreadBudget {
-    static final long POLL_MILLIS = 1000;
+    /** The share of one CPU that the threads may use in real time. It is also the limit of "little work". */
+    static final double CPU_SHARE = 0.05;
 
-    /** The largest budget. It covers the compilation of a node's message path. */
-    static final long MAX_BUDGET_NANOS = TimeUnit.SECONDS.toNanos(3);
+    static final long MAX_BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
-    /** The budget at which the threads return to real-time scheduling. */
-    static final long RESUME_BUDGET_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The budget is checked whenever the process has used this much CPU time, so an idle node rarely wakes up. */
+    static final long CHECK_CPU_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** The rate at which the budget is refilled, as a share of one CPU. */
-    static final double CPU_SHARE = 0.25;
+    static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(8);
+    static final long TURN_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
 
-    /** Access to the threads of this process. */
+    /** The number of checks or periods between two scans of the threads, which cost far more than a check. */
+    static final int STEPS_PER_SCAN = 30;
+
+    /** Access to the clocks and the support threads of this process. */
     interface Threads {
-        /** Returns the ids of the current support threads. The JVM starts and stops compiler threads on demand. */
-        int[] supportThreads();
+        /** Updates the set of support threads. The JVM starts and stops compiler threads on demand. */
+        void scan();
 
-        /** Returns whether a thread is running or waiting for a CPU. */
-        boolean isRunnable(int threadId);
+        /** Returns the CPU time that the support threads have used since the previous call or scan. */
+        long takeCpuNanos();
 
-        /** Returns the CPU time that a thread has used, or 0 if it has exited. */
-        long cpuNanos(int threadId);
+        /** Returns whether a support thread is running or waiting for a CPU. */
+        boolean isAnyRunnable();
 
-        /** Returns the CPU time that the whole process has used. */
-        long processCpuNanos();
+        /** Gives the support threads a low real-time priority, or restores normal scheduling. */
+        void setRealTime(boolean realTime);
 
-        /** Gives a thread a low real-time priority, or restores normal scheduling. */
-        void setRealTime(int threadId, boolean realTime);
+        long nanoTime();
+
+        void sleep(long nanos) throws InterruptedException;
+
+        /** Sleeps until the process has used this much more CPU time. */
+        void awaitProcessCpu(long nanos) throws InterruptedException;
     }
 
     private final Threads threads;
-    private Map<Integer, Long> cpuNanosByThread = new HashMap<>();
-
-    /** The threads that were runnable at the last poll, but had not run since the poll before. */
-    private Set<Integer> waiting = Set.of();
-
-    private long budgetNanos = MAX_BUDGET_NANOS;
-    private boolean realTime;
-    private long lastPollNanos;
-    private long lastProcessCpuNanos;
 
     SupportThreadBudget(Threads threads) {
         this.threads = threads;
     }
 
-    /** Gives the threads real-time priority. Call {@link #poll} every {@link #POLL_MILLIS} afterwards. */
-    void start(long nanoTime) {
-        lastPollNanos = nanoTime;
-        lastProcessCpuNanos = threads.processCpuNanos();
-        setRealTime(true);
+    /** Schedules the threads until the caller is interrupted, and then restores normal scheduling. */
+    void run() throws InterruptedException {
+        try {
+            while (true) {
+                runInRealTime();
+                runInTurns();
+            }
+        } finally {
+            threads.scan();
+            threads.setRealTime(false);
+        }
     }
 
-    /** Updates the budget, and changes the scheduling of the threads if it is exhausted or has recovered. */
-    void poll(long nanoTime) {
-        long refillNanos = (long) ((nanoTime - lastPollNanos) * CPU_SHARE);
-        long processCpuNanos = threads.processCpuNanos();
-        long processUsedNanos = processCpuNanos - lastProcessCpuNanos;
-        lastPollNanos = nanoTime;
-        lastProcessCpuNanos = processCpuNanos;
-        if (!realTime) {
-            refill(refillNanos);
-            if (budgetNanos >= RESUME_BUDGET_NANOS) {
-                setRealTime(true);
+    /** Returns when the threads have exceeded the budget, or get no CPU time although they have work. */
+    private void runInRealTime() throws InterruptedException {
+        long budgetNanos = MAX_BUDGET_NANOS;
+        long checkedNanos = threads.nanoTime();
+        while (true) {
+            threads.scan();
+            threads.setRealTime(true);
+            for (int step = 0; step < STEPS_PER_SCAN; step++) {
+                threads.awaitProcessCpu(CHECK_CPU_NANOS);
+                long nowNanos = threads.nanoTime();
+                budgetNanos = Math.min(budgetNanos + share(nowNanos - checkedNanos), MAX_BUDGET_NANOS);
+                budgetNanos -= threads.takeCpuNanos();
+                checkedNanos = nowNanos;
+                if (budgetNanos < 0) {
+                    return;
+                }
             }
-            return;
-        }
-        if (processUsedNanos <= refillNanos) {
-            // A quiet process cannot overdraw the budget, so all its CPU time is charged, which saves a thread scan.
-            refill(refillNanos - processUsedNanos);
-            waiting = Set.of();
-            return;
-        }
-        Map<Integer, Long> before = cpuNanosByThread;
-        cpuNanosByThread = new HashMap<>();
-        Set<Integer> waitedBefore = waiting;
-        waiting = new HashSet<>();
-        long usedNanos = 0;
-        for (int threadId : threads.supportThreads()) {
-            long cpuNanos = threads.cpuNanos(threadId);
-            long threadUsedNanos = cpuNanos - before.getOrDefault(threadId, 0L);
-            cpuNanosByThread.put(threadId, cpuNanos);
-            usedNanos += Math.max(0, threadUsedNanos);
-            if (threadUsedNanos == 0 && threads.isRunnable(threadId)) {
-                waiting.add(threadId);
+            if (threads.isAnyRunnable()) {
+                // Threads of higher priority may occupy every CPU, and may be spinning until this thread has run. The
+                // kernel reserves some CPU time for normal threads, but none for low real-time priorities.
+                return;
             }
         }
-        // The threads' totals include the quiet periods since the last scan, which have already been charged.
-        refill(refillNanos - Math.min(usedNanos, processUsedNanos));
-        if (!Collections.disjoint(waiting, waitedBefore)) {
-            // Threads of higher priority occupy every CPU, and may be spinning until the waiting thread has run. The
-            // kernel reserves some CPU time for normal threads, but none for low real-time priorities.
-            budgetNanos = Math.min(budgetNanos, 0);
-        }
-        if (budgetNanos <= 0) {
-            setRealTime(false);
-        }
     }
 
-    /** Restores normal scheduling. */
-    void stop() {
-        setRealTime(false);
+    /** Returns when the threads have finished their work. */
+    private void runInTurns() throws InterruptedException {
+        long beginNanos;
+        do {
+            threads.scan();
+            beginNanos = threads.nanoTime();
+            for (int step = 0; step < STEPS_PER_SCAN; step++) {
+                threads.setRealTime(false);
+                threads.sleep(PERIOD_NANOS - TURN_NANOS);
+                threads.setRealTime(true);
+                threads.sleep(TURN_NANOS);
+            }
+        } while (threads.takeCpuNanos() > share(threads.nanoTime() - beginNanos) || threads.isAnyRunnable());
     }
 
-    private void refill(long nanos) {
-        budgetNanos = Math.min(MAX_BUDGET_NANOS, budgetNanos + nanos);
-    }
-
-    private void setRealTime(boolean enabled) {
-        realTime = enabled;
-        waiting = Set.of();
-        cpuNanosByThread = new HashMap<>();
-        for (int threadId : threads.supportThreads()) {
-            threads.setRealTime(threadId, enabled);
-            cpuNanosByThread.put(threadId, threads.cpuNanos(threadId));
-        }
+    private static long share(long elapsedNanos) {
+        return (long) (elapsedNanos * CPU_SHARE);
     }
 }

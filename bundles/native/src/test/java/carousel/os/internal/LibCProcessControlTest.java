@@ -54,6 +54,16 @@ class LibCProcessControlTest {
                         control.close();
                         System.out.println("closed, compiler " + ofThread("C1 CompilerThre", POLICY));
                     }
+                    case "replace" -> {
+                        control.scheduleInRealTime();
+                        System.out.println("first " + priorityOfCompiler());
+                        LibCProcessControl second = new LibCProcessControl();
+                        second.scheduleInRealTime();
+                        control.close();
+                        System.out.println("second " + priorityOfCompiler());
+                        second.close();
+                        System.out.println("closed " + ofThread("C1 CompilerThre", POLICY));
+                    }
                     case "nice" -> {
                         control.setNice(Integer.parseInt(arguments[1]));
                         System.out.println("nice " + statField(Path.of("/proc/thread-self"), 16));
@@ -184,6 +194,15 @@ class LibCProcessControlTest {
                         "child " + NORMAL,
                         "closed, compiler " + NORMAL),
                 reported);
+    }
+
+    @Test
+    void replacementTakesOverTheSupportThreads() throws Exception {
+        List<String> reported = run(List.of(), "replace");
+        if (reported.get(0).startsWith("SchedulingRefusedException")) {
+            abort("real-time scheduling is refused to this user: " + reported);
+        }
+        assertEquals(List.of("first 2", "second 2", "closed " + NORMAL), reported);
     }
 
     /** Every user may set the nice value 19, whatever value the tests run with. */

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -17,9 +18,8 @@ import org.junit.jupiter.api.condition.OS;
 class ProcessThreadsTest {
     private static final int NO_THREAD = 1 << 23; // Linux uses ids up to 2^22.
 
-    private final ProcessThreads threads = new ProcessThreads((threadId, priority) -> {
-        throw new AssertionError("the scheduler must not be called");
-    });
+    private final Map<Integer, Integer> priorities = new HashMap<>();
+    private final ProcessThreads threads = new ProcessThreads(priorities::put);
 
     @BeforeAll
     static void loadLibC() {
@@ -32,35 +32,36 @@ class ProcessThreadsTest {
     }
 
     @Test
-    void findsSupportThreads() throws Exception {
-        List<Integer> support = IntStream.of(threads.supportThreads()).boxed().toList();
-        assertTrue(IntStream.of(ProcessThreads.named("C1 Compiler")).anyMatch(support::contains), support::toString);
-        assertFalse(support.contains(ownThread()));
-        assertEquals(1, ProcessThreads.named("VM Thread").length);
-    }
-
-    @Test
-    void neverSchedulesOtherThreads() throws Exception {
-        threads.setRealTime(ownThread(), true);
+    void schedulesOnlySupportThreads() throws Exception {
+        threads.scan();
+        threads.scan();
+        threads.setRealTime(true);
+        assertEquals(2, priorities.get(ProcessThreads.named("Service Thread")[0]));
+        assertTrue(IntStream.of(ProcessThreads.named("C1 Compiler")).anyMatch(priorities::containsKey));
+        assertFalse(priorities.containsKey(ownThread()));
+        assertFalse(priorities.containsKey(ProcessThreads.named("VM Thread")[0]));
+        threads.setRealTime(false);
+        assertEquals(0, priorities.get(ProcessThreads.named("Service Thread")[0]));
     }
 
     @Test
     void cpuTimeGrowsWhileThreadRuns() throws Exception {
         int own = ownThread();
-        assertTrue(threads.isRunnable(own));
+        assertTrue(ProcessThreads.isRunnable(own));
         long before = threads.cpuNanos(own);
         long sum = 0;
         for (long round = 0; threads.cpuNanos(own) == before && round < 1_000_000; round++) {
             sum += IntStream.range(0, 10_000).sum();
         }
         assertTrue(threads.cpuNanos(own) > before, sum + " was added up");
-        assertTrue(threads.cpuNanos(own) < threads.processCpuNanos());
     }
 
     @Test
-    void exitedThreadIsNotRunnable() {
+    void ignoresExitedThreadsAndThoseOfOtherProcesses() {
         assertFalse(Files.exists(Path.of("/proc/self/task/" + NO_THREAD)));
-        assertFalse(threads.isRunnable(NO_THREAD));
-        assertEquals(0, threads.cpuNanos(NO_THREAD));
+        assertFalse(ProcessThreads.isRunnable(NO_THREAD));
+        assertEquals(ProcessThreads.NO_THREAD, threads.cpuNanos(NO_THREAD));
+        int parent = (int) ProcessHandle.current().parent().orElseThrow().pid();
+        assertEquals(ProcessThreads.NO_THREAD, threads.cpuNanos(parent));
     }
 }

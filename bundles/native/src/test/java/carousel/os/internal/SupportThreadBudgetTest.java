@@ -1,126 +1,165 @@
 package carousel.os.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 
-/** Runs the budget against fake threads, in simulated time. */
+/** Runs the budget against a fake compiler thread, in simulated time. */
 class SupportThreadBudgetTest {
+    private static final long STEP_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+    private static final long MILLI_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int C1 = 11;
-    private static final int C2 = 12;
+    private static final long RUN_NANOS = 10 * SECOND_NANOS;
 
+    /** A process with one compiler thread. It interrupts the budget after {@link #RUN_NANOS}. */
     private static final class FakeThreads implements SupportThreadBudget.Threads {
-        final Map<Integer, Long> cpuNanos = new HashMap<>(Map.of(C1, 9 * SECOND_NANOS, C2, 9 * SECOND_NANOS));
-        final Set<Integer> runnable = new HashSet<>();
-        final Set<Integer> realTime = new HashSet<>();
-        long processCpuNanos = 30 * SECOND_NANOS;
-        int scans;
+        LongPredicate hasWork = nanos -> false;
+        boolean runsInRealTime = true;
+        boolean runsNormally = true;
+        double loopShare;
 
-        @Override
-        public int[] supportThreads() {
-            scans++;
-            return cpuNanos.keySet().stream().mapToInt(Integer::intValue).toArray();
-        }
+        boolean isRealTime;
+        long nowNanos;
+        long processCpuNanos;
+        long untakenCpuNanos;
+        int wakeUps;
 
-        @Override
-        public boolean isRunnable(int threadId) {
-            return runnable.contains(threadId);
-        }
+        long realTimeCpuNanos;
+        long normalCpuNanos;
+        long lastNormalNanos;
+        long burstNanos;
+        long longestBurstNanos;
+        long waitNanos;
+        long longestWaitNanos;
 
-        @Override
-        public long cpuNanos(int threadId) {
-            return cpuNanos.getOrDefault(threadId, 0L);
-        }
-
-        @Override
-        public long processCpuNanos() {
-            return processCpuNanos;
-        }
-
-        @Override
-        public void setRealTime(int threadId, boolean enabled) {
-            if (enabled) {
-                realTime.add(threadId);
-            } else {
-                realTime.remove(threadId);
+        private void step() throws InterruptedException {
+            if (nowNanos >= RUN_NANOS) {
+                throw new InterruptedException();
             }
+            boolean isRunning = isAnyRunnable() && (isRealTime ? runsInRealTime : runsNormally);
+            long usedNanos = isRunning ? STEP_NANOS : 0;
+            waitNanos = isAnyRunnable() && !isRunning ? waitNanos + STEP_NANOS : 0;
+            burstNanos = isRunning && isRealTime ? burstNanos + STEP_NANOS : 0;
+            longestWaitNanos = Math.max(longestWaitNanos, waitNanos);
+            longestBurstNanos = Math.max(longestBurstNanos, burstNanos);
+            nowNanos += STEP_NANOS;
+            untakenCpuNanos += usedNanos;
+            processCpuNanos += usedNanos + (long) (loopShare * STEP_NANOS);
+            if (isRealTime) {
+                realTimeCpuNanos += usedNanos;
+            } else {
+                normalCpuNanos += usedNanos;
+                lastNormalNanos = nowNanos;
+            }
+        }
+
+        @Override
+        public void scan() {
+            untakenCpuNanos = 0;
+        }
+
+        @Override
+        public long takeCpuNanos() {
+            long nanos = untakenCpuNanos;
+            untakenCpuNanos = 0;
+            return nanos;
+        }
+
+        @Override
+        public boolean isAnyRunnable() {
+            return hasWork.test(nowNanos);
+        }
+
+        @Override
+        public void setRealTime(boolean realTime) {
+            isRealTime = realTime;
+        }
+
+        @Override
+        public long nanoTime() {
+            return nowNanos;
+        }
+
+        @Override
+        public void sleep(long nanos) throws InterruptedException {
+            long endNanos = nowNanos + nanos;
+            while (nowNanos < endNanos) {
+                step();
+            }
+            wakeUps++;
+        }
+
+        @Override
+        public void awaitProcessCpu(long nanos) throws InterruptedException {
+            long endNanos = processCpuNanos + nanos;
+            while (processCpuNanos < endNanos) {
+                step();
+            }
+            wakeUps++;
         }
     }
 
     private final FakeThreads threads = new FakeThreads();
-    private final SupportThreadBudget budget = new SupportThreadBudget(threads);
-    private long nowNanos = -5 * SECOND_NANOS;
 
-    @BeforeEach
-    void start() {
-        budget.start(nowNanos);
-    }
-
-    /** Simulates seconds in which one compiler thread and the event loop each use a share of a CPU. */
-    private void run(int seconds, int compiler, double compilerShare, double loopShare) {
-        for (int i = 0; i < seconds; i++) {
-            threads.cpuNanos.merge(compiler, (long) (compilerShare * SECOND_NANOS), Long::sum);
-            threads.processCpuNanos += (long) ((compilerShare + loopShare) * SECOND_NANOS);
-            nowNanos += SECOND_NANOS;
-            budget.poll(nowNanos);
-        }
+    private void run() {
+        assertThrows(InterruptedException.class, new SupportThreadBudget(threads)::run);
+        assertFalse(threads.isRealTime, "normal scheduling is restored at the end");
     }
 
     @Test
-    void keepsRealTimeDuringWarmUpAndUnderLoad() {
-        run(3, C2, 1, 1);
-        assertEquals(Set.of(C1, C2), threads.realTime);
-        run(100, C2, 0.05, 1);
-        assertEquals(Set.of(C1, C2), threads.realTime);
-        budget.stop();
-        assertEquals(Set.of(), threads.realTime);
+    void idleNodeStaysInRealTimeAndRarelyWakesUp() {
+        threads.loopShare = 0.005;
+        run();
+        assertEquals(0, threads.lastNormalNanos);
+        assertTrue(threads.wakeUps <= 10, threads.wakeUps + " wake-ups");
     }
 
     @Test
-    void doesNotScanTheThreadsOfAQuietProcess() {
-        threads.scans = 0;
-        run(1000, C2, 0.01, 0.1);
-        assertEquals(0, threads.scans);
-        run(1, C2, 0, 1);
-        assertEquals(Set.of(C1, C2), threads.realTime, "the 10 s of the quiet period are not charged again");
+    void shortCompilationsRunInRealTime() {
+        threads.loopShare = 0.01;
+        threads.hasWork = nanos -> nanos % SECOND_NANOS < MILLI_NANOS;
+        run();
+        assertEquals(10 * MILLI_NANOS, threads.realTimeCpuNanos);
+        assertEquals(0, threads.normalCpuNanos);
     }
 
     @Test
-    void limitsEndlessCompilationToItsShare() {
-        run(1000, C2, 0, 0);
-        int realTimeSeconds = 0;
-        for (int i = 0; i < 100; i++) {
-            realTimeSeconds += threads.realTime.contains(C2) ? 1 : 0;
-            run(1, C2, 1, 0);
-        }
-        assertTrue(realTimeSeconds >= 25 && realTimeSeconds <= 29, realTimeSeconds + " of 100 s");
+    void longCompilationLeavesTheCpuToNormalThreads() {
+        threads.hasWork = nanos -> nanos >= SECOND_NANOS;
+        run();
+        assertTrue(threads.longestBurstNanos <= 6 * MILLI_NANOS, threads.longestBurstNanos + " ns");
+        assertTrue(threads.realTimeCpuNanos < 0.05 * RUN_NANOS, threads.realTimeCpuNanos + " ns");
     }
 
     @Test
-    void chargesCompilerThreadsThatStartLater() {
-        int added = 13;
-        threads.realTime.add(added);
-        run(4, added, 1, 0);
-        assertEquals(Set.of(), threads.realTime);
-        run(4, added, 0, 0);
-        assertEquals(Set.of(C1, C2, added), threads.realTime);
+    void preemptedCompilerRunsInEveryPeriod() {
+        threads.hasWork = nanos -> true;
+        threads.runsNormally = false;
+        run();
+        assertTrue(threads.longestWaitNanos < SupportThreadBudget.PERIOD_NANOS, threads.longestWaitNanos + " ns");
+        assertTrue(threads.realTimeCpuNanos < 0.05 * RUN_NANOS, threads.realTimeCpuNanos + " ns");
     }
 
     @Test
-    void returnsStarvedThreadsToNormalScheduling() {
-        threads.runnable.add(C2);
-        run(10, C2, 0.01, 1);
-        run(1, C2, 0, 1);
-        assertEquals(Set.of(C1, C2), threads.realTime, "the thread may have just woken up");
-        run(1, C2, 0, 1);
-        assertEquals(Set.of(), threads.realTime);
+    void returnsToRealTimeAfterTheWarmUp() {
+        threads.loopShare = 1;
+        threads.hasWork = nanos -> nanos < 3 * SECOND_NANOS;
+        run();
+        assertEquals(3, threads.lastNormalNanos / SECOND_NANOS);
+    }
+
+    @Test
+    void compilerThatRealTimeThreadsStarveGetsNormalScheduling() {
+        threads.loopShare = 1;
+        threads.hasWork = nanos -> true;
+        threads.runsInRealTime = false;
+        run();
+        assertTrue(threads.longestWaitNanos < 200 * MILLI_NANOS, threads.longestWaitNanos + " ns");
+        assertTrue(threads.normalCpuNanos > 0.9 * RUN_NANOS, threads.normalCpuNanos + " ns");
     }
 }
