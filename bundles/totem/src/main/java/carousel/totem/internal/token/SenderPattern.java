@@ -11,6 +11,12 @@ final class SenderPattern {
     /** The token keeps rotating for this long after a message while several members are busy. */
     static final long SPIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    /**
+     * The token also keeps rotating for this long after two members have sent within {@link #SPIN_NANOS} of each other.
+     * Otherwise busy senders that their hosts have delayed would have to request the token as well.
+     */
+    private static final long CONTENDED_SPIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     /** One member's consecutive messages are a stream if they are at most this far apart. */
     static final long STREAM_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -34,6 +40,12 @@ final class SenderPattern {
     private boolean isStream;
     private long ownMessageNanos;
     private long otherMessageNanos;
+    private int lastSender;
+
+    /** Whether, and when last, a message has quickly followed that of another member. All members observe this. */
+    private boolean hasSeenContention;
+
+    private long contentionNanos;
 
     SenderPattern(int nodeId) {
         this.nodeId = nodeId;
@@ -46,6 +58,8 @@ final class SenderPattern {
         lastFollower = nodeId;
         expectedFollower = nodeId;
         contention = 0;
+        lastSender = 0;
+        hasSeenContention = false;
         isLastSender = false;
         isStream = false;
         ownMessageNanos = nowNanos;
@@ -54,6 +68,11 @@ final class SenderPattern {
 
     /** Records that a member, possibly this one, has sent a message. */
     void sent(int sender, long nowNanos) {
+        if (lastSender != 0 && sender != lastSender && hasRecentMessage(nowNanos)) {
+            hasSeenContention = true;
+            contentionNanos = nowNanos;
+        }
+        lastSender = sender;
         if (isLastSender) {
             boolean isContended = sender != nodeId && isWithin(SPIN_NANOS, ownMessageNanos, nowNanos);
             contention =
@@ -75,8 +94,13 @@ final class SenderPattern {
         return contention >= SPIN_CONTENTION ? ParkingTrailer.NO_HOLDER : expectedFollower;
     }
 
-    /** Returns whether any member has sent a message within {@link #SPIN_NANOS}. */
+    /** Returns whether a token without a holder should keep rotating (protocol rule Y-2). */
     boolean isBusy(long nowNanos) {
+        return hasRecentMessage(nowNanos)
+                || (hasSeenContention && isWithin(CONTENDED_SPIN_NANOS, contentionNanos, nowNanos));
+    }
+
+    private boolean hasRecentMessage(long nowNanos) {
         return isWithin(SPIN_NANOS, isLastSender ? ownMessageNanos : otherMessageNanos, nowNanos);
     }
 

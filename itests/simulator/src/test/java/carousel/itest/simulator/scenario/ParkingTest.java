@@ -104,6 +104,15 @@ class ParkingTest extends Scenario {
         rotationsPerMessage(1, message -> 1 + random.nextInt(NODES));
         assertAtMost(MESSAGES / 5.0, (double) (simulation.wire.sent(MessageType.HOLD_CANCEL) - requests), "requests");
 
+        rotationsPerMessage(1, message -> 1 + message % NODES);
+        requests = simulation.wire.sent(MessageType.HOLD_CANCEL);
+        for (int burst = 0; burst < 3; burst++) {
+            simulation.runMillis(10);
+            rotationsPerMessage(1, message -> 1 + message % NODES);
+        }
+        assertEquals(requests, simulation.wire.sent(MessageType.HOLD_CANCEL), "requests after short pauses");
+
+        simulation.runMillis(20);
         assertAtMost(3, rotationsPerMessage(10, message -> 1 + random.nextInt(NODES)), "rotations");
         finish();
     }
