@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -46,9 +47,17 @@ public final class KnetComponent implements KnetFactory {
     /** The node, or null until it is ready. While it is null, providers may still be starting. */
     private final AtomicReference<@Nullable Node> readyNode = new AtomicReference<>();
 
+    /** Starts the on-demand bundles that a text names, without blocking. Only the launcher provides it. */
+    @Reference(target = "(carousel.demand=background)", cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable Consumer<String> demand;
+
     @Override
     public Knet open(KnetSettings settings, EventLoop loop, KnetListener listener) {
         KnetHandle handle = new KnetHandle(settings, loop, listener, interfaces, handles::remove);
+        Consumer<String> launcher = demand;
+        if (launcher != null) {
+            handle.setMissingModelListener(launcher);
+        }
         handles.add(handle);
         if (loop.inEventLoop()) {
             handle.start(providers());
@@ -138,7 +147,7 @@ public final class KnetComponent implements KnetFactory {
     private void providerAdded() {
         for (KnetHandle handle : handles) {
             try {
-                handle.loop().execute(() -> handle.useProviders(providers()));
+                handle.providerAdded(this::providers);
             } catch (RejectedExecutionException e) {
                 LOG.debug(
                         "A new transport, crypto or compression provider is not used, because the event loop"

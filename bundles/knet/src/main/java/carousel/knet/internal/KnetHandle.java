@@ -40,7 +40,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +71,10 @@ public final class KnetHandle implements Knet {
     private final Heartbeat heartbeat;
     private final ConnectivityMonitor monitor;
     private final MissingProviders missingProviders;
+
+    /** Supplies the providers if one has been added since they were last read. Any thread may set it. */
+    private final AtomicReference<@Nullable Supplier<ProviderSet>> addedProviders = new AtomicReference<>();
+
     private boolean closed;
 
     KnetHandle(
@@ -132,6 +138,27 @@ public final class KnetHandle implements Knet {
             heartbeat.start();
             useProviders(providers);
         }
+    }
+
+    /**
+     * Makes the event loop use a new provider. Any thread may call this. A reload starts its providers while the loop
+     * waits, and then changes the settings before queued tasks run, so such changes also look for new providers.
+     */
+    void providerAdded(Supplier<ProviderSet> providers) {
+        addedProviders.set(providers);
+        loop.execute(this::useAddedProviders);
+    }
+
+    private void useAddedProviders() {
+        Supplier<ProviderSet> providers = addedProviders.getAndSet(null);
+        if (providers != null) {
+            useProviders(providers.get());
+        }
+    }
+
+    /** Sets the listener for compression models that a peer uses, but no provider offers. Call it before the start. */
+    void setMissingModelListener(Consumer<String> listener) {
+        compression.setMissingModelListener(listener);
     }
 
     /** Uses the current providers and releases those that were removed. */
@@ -206,6 +233,7 @@ public final class KnetHandle implements Knet {
         if (host.link(link.linkNumber()) != null) {
             throw new IllegalArgumentException("Host " + hostId + " already has link " + link.linkNumber() + ".");
         }
+        useAddedProviders();
         endpoints.check(link);
         PathMtuDiscovery pathMtu = new PathMtuDiscovery(loop, linkStates, control, crypto, settings);
         Link added = new Link(host, link, pathMtu, crypto.overhead());
@@ -294,6 +322,7 @@ public final class KnetHandle implements Knet {
     @Override
     public void setCompression(@Nullable CompressionSettings wanted) {
         CurrentSettings checked = new CurrentSettings(settings.get().withCompression(wanted));
+        useAddedProviders();
         compression.configure(wanted);
         settings.set(checked.get());
         reportMissingProviders();
@@ -301,6 +330,7 @@ public final class KnetHandle implements Knet {
 
     @Override
     public void setCrypto(int slot, @Nullable CryptoSettings wanted) {
+        useAddedProviders();
         crypto.configure(slot, wanted);
         reportMissingProviders();
     }

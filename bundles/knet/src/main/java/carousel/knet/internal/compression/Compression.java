@@ -11,6 +11,7 @@ import carousel.knet.internal.MissingProviders;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,7 @@ public final class Compression {
     private final @Nullable CompressionProvider[] providers = new @Nullable CompressionProvider[MAX_MODEL_NUMBER + 1];
     private final @Nullable Decompressor[] decompressors = new @Nullable Decompressor[MAX_MODEL_NUMBER + 1];
     private @Nullable ByteBuffer decompressed;
+    private Consumer<String> missingModelListener = model -> {};
 
     public Compression(
             EventLoop loop,
@@ -112,6 +114,14 @@ public final class Compression {
         updateClusterModel(wanted, provider);
         // Reset the detection of a missing decompressor. The next received message triggers it again if necessary.
         missingDecompressor.found();
+    }
+
+    /**
+     * Sets the listener that receives the model's name whenever a message is dropped for lack of its provider. The
+     * listener must not block. If it starts the provider, the ring's retransmission delivers the message.
+     */
+    public void setMissingModelListener(Consumer<String> listener) {
+        missingModelListener = listener;
     }
 
     /** Returns the number of the model for outgoing messages, or {@link #NONE}. */
@@ -179,6 +189,9 @@ public final class Compression {
         try {
             Decompressor decoder = decompressor(modelNumber);
             if (decoder == null) {
+                if (modelNumber < MODELS.size()) {
+                    missingModelListener.accept(MODELS.get(modelNumber));
+                }
                 if (modelNumber == clusterModelNumber) {
                     missingDecompressor.missed();
                 }
