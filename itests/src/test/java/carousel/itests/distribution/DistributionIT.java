@@ -50,6 +50,7 @@ class DistributionIT {
     void everyBundleIsActiveAndTheNodeReady() throws Exception {
         node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
         node.await("all bundles are up", () -> node.console().contains("framework up"));
+        node.shell("providers"); // starts the bundles that wait until they are needed
         List<String> idle = node.shell("lb -s")
                 .lines()
                 .filter(line -> line.matches("\\s*\\d+\\|.*") && !line.contains("Active"))

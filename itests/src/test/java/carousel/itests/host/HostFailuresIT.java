@@ -113,6 +113,7 @@ class HostFailuresIT {
                 ls logs
                 home/bin/carousel cmapctl --state state -s name str "$(ls logs)"
                 corosync-cmapctl -g name
+                home/bin/carousel-shell --state state -e providers > /dev/null # starts the zstd provider
                 grep -o 'netty_transport_native_epoll\\|/jna[0-9]\\|libzstd-jni' /proc/$node/maps
                 tr '\\0' '\\n' < /proc/$node/environ | grep ^CAROUSEL_CHANGED_ENV
                 home/bin/carousel console --state state 2>&1 || echo "status $?"

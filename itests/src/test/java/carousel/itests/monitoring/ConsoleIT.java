@@ -167,6 +167,7 @@ class ConsoleIT {
 
     @Test
     void bundleStopsAndStartsButNotTheTransportInUse() throws Exception {
+        ring.node(3).shell("providers"); // starts the unused lzma provider
         page.press("bundles");
         page.press("node3");
         assertRejected("Stop carousel.transport.udp", "node3 could not communicate");

@@ -52,14 +52,14 @@ final class BundleInstaller {
     }
 
     /**
-     * Installs all jars in the directory and marks them for starting. A jar that is not a bundle is logged and skipped,
-     * because the node may be able to run without it.
+     * Installs all jars in the directory and marks them for starting, unless they start on demand. A jar that is not a
+     * bundle is logged and skipped, because the node may be able to run without it.
      *
      * @return the highest start level in use
      * @throws NodeFailure if the directory cannot be read, a start level is not a number, a required signature is
      *     missing, or the disk is full
      */
-    int install(Path directory, SavedResolution resolution) throws NodeFailure {
+    int install(Path directory, SavedResolution resolution, OnDemandBundles onDemand) throws NodeFailure {
         int top = 1;
         List<Path> jars = jars(directory);
         logMissing(directory, jars);
@@ -76,7 +76,7 @@ final class BundleInstaller {
             top = Math.max(top, level);
             bundle.adapt(BundleStartLevel.class).setStartLevel(level);
             if (!isFragment(bundle)) {
-                start(bundle);
+                start(bundle, onDemand);
             }
         }
         return top;
@@ -235,8 +235,11 @@ final class BundleInstaller {
         return (bundle.adapt(BundleRevision.class).getTypes() & BundleRevision.TYPE_FRAGMENT) != 0;
     }
 
-    private void start(Bundle bundle) {
+    private void start(Bundle bundle, OnDemandBundles onDemand) {
         try {
+            if (onDemand.postpone(bundle)) {
+                return;
+            }
             // The framework does not see when a shared class is loaded, so lazy activation would never happen.
             bundle.start(shared.isShared(bundle) ? 0 : Bundle.START_ACTIVATION_POLICY);
         } catch (BundleException e) {

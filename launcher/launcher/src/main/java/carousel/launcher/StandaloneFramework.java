@@ -62,7 +62,7 @@ final class StandaloneFramework {
     }
 
     /**
-     * Starts the framework with every bundle of the distribution.
+     * Starts the framework with the bundles of the distribution.
      *
      * @param loadAwareNanos the {@link LoadAwareClock}, which is also registered as a service for the bundles
      * @throws NodeFailure if the framework cannot start; a single bundle that fails to start is only logged
@@ -121,7 +121,11 @@ final class StandaloneFramework {
                     signatures != null && signatures.all() ? signatures : null,
                     stateDirectory);
             SavedResolution resolution = new SavedResolution(archive.trainingLog() != null);
-            int top = bundles.install(settings.home().resolve("bundles"), resolution);
+            // The training run starts all bundles, so that the caches cover them.
+            OnDemandBundles onDemand = new OnDemandBundles(archive.trainingLog() == null ? properties : Map.of());
+            int top = bundles.install(settings.home().resolve("bundles"), resolution, onDemand);
+            onDemand.register(context);
+            onDemand.startConfigured(Path.of(context.getProperty("carousel.conf")));
             code.watchBundles(context, shared::isShared);
             node.framework.start();
             node.framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> {
