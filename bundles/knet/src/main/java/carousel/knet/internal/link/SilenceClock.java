@@ -14,6 +14,8 @@ public final class SilenceClock {
     /** How long this node itself was paused during the peer's current silence. */
     private long pausedNanos;
 
+    private long pauseEndNanos;
+
     /** Starts measuring the silence unless already started. Also called when a ping was due but could not be sent. */
     public void pingSent(long now) {
         if (!isRunning) {
@@ -37,7 +39,8 @@ public final class SilenceClock {
         newestAnsweredNanos = pingNanos;
         isRunning = nextPingAgeNanos >= 0;
         startNanos = now - nextPingAgeNanos;
-        pausedNanos = Math.min(pausedNanos, Math.max(0, nextPingAgeNanos));
+        // The silence of a slow peer never ends; only its start moves. Pauses before that start no longer count.
+        pausedNanos = Math.min(pausedNanos, Math.max(0, pauseEndNanos - startNanos));
     }
 
     /** Discards the silence so far. It starts again with the next ping. */
@@ -48,6 +51,7 @@ public final class SilenceClock {
     /** Subtracts a scheduling pause of this node, which has just ended, from the peer's silence. */
     public void paused(long now, long pauseNanos) {
         pausedNanos = Math.min(pausedNanos + pauseNanos, wallNanos(now));
+        pauseEndNanos = now;
     }
 
     /** Returns the length of the silence, including this node's pauses. */
