@@ -9,12 +9,7 @@ import carousel.totem.internal.message.Delivery;
 import carousel.totem.internal.message.Frame;
 import carousel.totem.internal.message.FrameSize;
 import carousel.totem.internal.message.MessageWindow;
-import carousel.totem.internal.wire.Datagram;
-import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.Mcast;
-import carousel.totem.internal.wire.MessageType;
-import carousel.totem.internal.wire.RingIdField;
-import carousel.totem.internal.wire.ValidationResult;
 import java.util.List;
 
 /**
@@ -115,11 +110,7 @@ public final class Installation {
             }
             int at = outer.start + Mcast.LENGTH;
             int length = outer.length - Mcast.LENGTH;
-            if (Header.encapsulated(outer.bytes, outer.start) != Header.ENCAPSULATED
-                    || Datagram.validate(outer.bytes, at, length) != ValidationResult.ACCEPTED
-                    || Header.type(outer.bytes, at) != MessageType.MCAST
-                    || Header.encapsulated(outer.bytes, at) != Header.PLAIN
-                    || !RingIdField.matches(outer.bytes, at + Mcast.RING_OFFSET, context.installedRingId)) {
+            if (!RecoveryQueue.carriesOldMessage(outer, context.installedRingId)) {
                 continue;
             }
             int innerSeq = Mcast.seq(outer.bytes, at);

@@ -43,7 +43,7 @@ public final class Recovery {
 
     public Recovery(RingContext context) {
         this.context = context;
-        queue = new RecoveryQueue(context.pool);
+        queue = new RecoveryQueue(context);
     }
 
     public NodeSet transitional() {

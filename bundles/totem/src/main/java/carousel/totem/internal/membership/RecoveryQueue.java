@@ -1,27 +1,43 @@
 package carousel.totem.internal.membership;
 
+import carousel.api.totem.RingId;
+import carousel.totem.internal.RingContext;
 import carousel.totem.internal.SequenceNumber;
 import carousel.totem.internal.message.Frame;
-import carousel.totem.internal.message.FramePool;
 import carousel.totem.internal.message.FrameSize;
 import carousel.totem.internal.message.MessageWindow;
+import carousel.totem.internal.wire.Datagram;
 import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.Mcast;
+import carousel.totem.internal.wire.MessageType;
+import carousel.totem.internal.wire.RingIdField;
+import carousel.totem.internal.wire.ValidationResult;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The old ring's messages that this node resends during recovery, in sequence order (protocol rule R-4). They stay in
  * the old ring's {@link MessageWindow} and are encapsulated one at a time, as flow control allows.
+ *
+ * <p>A message that another member has already resent is skipped. Otherwise every member would resend it, and recovery
+ * would take time in proportion to the size of the ring.
  */
 public final class RecoveryQueue {
-    private final FramePool pool;
+    private final RingContext context;
+
+    /** The messages that another member has resent. Bit N stands for the sequence number {@code end - N}. */
+    private final BitSet resent = new BitSet();
+
+    /** The last message of the new ring that is accounted for in {@link #resent}. */
+    private int inspectedSeq;
+
     private @Nullable MessageWindow source;
     private int last;
     private int end;
     private int size;
 
-    RecoveryQueue(FramePool pool) {
-        this.pool = pool;
+    RecoveryQueue(RingContext context) {
+        this.context = context;
     }
 
     public int size() {
@@ -38,6 +54,8 @@ public final class RecoveryQueue {
         source = window;
         last = SequenceNumber.precedes(low, window.lastReleased()) ? window.lastReleased() : low;
         end = high;
+        resent.clear();
+        inspectedSeq = context.recoveryWindow.aru();
         size = 0;
         for (int seq = last; SequenceNumber.precedes(seq, high); seq++) {
             if (canEncapsulate(window.get(seq + 1))) {
@@ -52,13 +70,19 @@ public final class RecoveryQueue {
      */
     public @Nullable Frame poll() {
         MessageWindow window = source;
+        if (window != null) {
+            markResent();
+        }
         while (window != null && SequenceNumber.precedes(last, end)) {
             last++;
             Frame inner = window.get(last);
             if (inner != null && canEncapsulate(inner)) {
                 size--;
+                if (resent.get(end - last)) {
+                    continue;
+                }
                 int length = Mcast.LENGTH + inner.length;
-                Frame frame = pool.take(FrameSize.forDatagram(length));
+                Frame frame = context.pool.take(FrameSize.forDatagram(length));
                 frame.start = 0;
                 frame.length = length;
                 frame.foreignSender = 0;
@@ -67,6 +91,31 @@ public final class RecoveryQueue {
             }
         }
         return null;
+    }
+
+    private void markResent() {
+        MessageWindow recovered = context.recoveryWindow;
+        while (SequenceNumber.precedes(inspectedSeq, recovered.aru())) {
+            inspectedSeq++;
+            Frame outer = recovered.get(inspectedSeq);
+            if (outer != null && carriesOldMessage(outer, context.installedRingId)) {
+                int seq = Mcast.seq(outer.bytes, outer.start + Mcast.LENGTH);
+                int index = end - seq;
+                if (index >= 0 && index < end - last) {
+                    resent.set(index);
+                }
+            }
+        }
+    }
+
+    /** Returns whether a message of the new ring encapsulates a valid message of the given ring. */
+    static boolean carriesOldMessage(Frame outer, RingId oldRing) {
+        int at = outer.start + Mcast.LENGTH;
+        return Header.encapsulated(outer.bytes, outer.start) == Header.ENCAPSULATED
+                && Datagram.validate(outer.bytes, at, outer.length - Mcast.LENGTH) == ValidationResult.ACCEPTED
+                && Header.type(outer.bytes, at) == MessageType.MCAST
+                && Header.encapsulated(outer.bytes, at) == Header.PLAIN
+                && RingIdField.matches(outer.bytes, at + Mcast.RING_OFFSET, oldRing);
     }
 
     private static boolean canEncapsulate(@Nullable Frame inner) {

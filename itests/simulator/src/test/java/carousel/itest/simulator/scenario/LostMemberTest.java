@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.RingState;
 import carousel.totem.internal.wire.CommitToken;
+import carousel.totem.internal.wire.Header;
+import carousel.totem.internal.wire.Mcast;
 import carousel.totem.internal.wire.MessageType;
 import carousel.totem.internal.wire.OrfToken;
 import carousel.totem.internal.wire.RingIdField;
@@ -27,6 +29,31 @@ class LostMemberTest extends Scenario {
         assertEquals(
                 List.of(3),
                 last(node(1).log(), ConfigurationChange.Kind.TRANSITIONAL).left());
+        finish();
+    }
+
+    @Test
+    void recoveryResendsEachOldMessageOnce() {
+        cluster(6);
+        boolean[] isLosing = {true};
+        simulation.network.addFilter(
+                (from, to, datagram) -> isLosing[0] && to == 3 && type(datagram) == MessageType.MCAST);
+        List<Integer> resent = new ArrayList<>();
+        simulation.observe((from, datagram) -> {
+            if (type(datagram) == MessageType.MCAST && Header.encapsulated(datagram, 0) == Header.ENCAPSULATED) {
+                resent.add(Mcast.seq(datagram, Mcast.LENGTH));
+            }
+        });
+        startTraffic(10, 50);
+        simulation.runMillis(100);
+        node(6).crash();
+        simulation.runUntil("gather", 2 * TOKEN_MILLIS, () -> node(3).status().state() == RingState.GATHER);
+        isLosing[0] = false;
+
+        awaitRing(CRASH_BOUND_MILLIS, 1, 2, 3, 4, 5);
+
+        assertTrue(resent.size() > 20, resent.toString());
+        assertEquals(resent.stream().distinct().toList(), resent);
         finish();
     }
 
