@@ -37,7 +37,7 @@ public final class Failover {
     private final Departures departures;
     private final LoopTimer timer;
 
-    private final Activity activity = new Activity();
+    private final Activity activity;
     private FailoverTiming activeTiming = FailoverTiming.of(FailoverSettings.OFF);
 
     /** Whether all members support fast eviction (protocol rule U-1). */
@@ -75,14 +75,18 @@ public final class Failover {
         quarantinedPeers = new QuarantinedPeers(peers, faults);
         legacyQuarantine = new LegacyQuarantine(context, peers);
         readmission = new Readmission(context, peers);
-        departures = new Departures(context, peers, faults, detector, readmission, quarantine, legacyQuarantine);
+        outages = new Outages(context, peers);
+        departures =
+                new Departures(context, peers, faults, detector, outages, readmission, quarantine, legacyQuarantine);
         timer = context.newTimer(() -> peers.withCachedNotes(this::check));
         tokenSentNanos = context.loop.nanoTime();
+        activity = new Activity(tokenSentNanos);
     }
 
     public void configure(FailoverSettings settings) {
         peers.configure(settings);
         activeTiming = peers.timing().whileActive();
+        activity.setRecentNanos(activeTiming.idleNanos());
         published = RingNote.NONE;
         if (!settings.enabled()) {
             timer.cancel();
@@ -144,7 +148,7 @@ public final class Failover {
      * whole.
      */
     public void visited(boolean isMessageStuck, long nowNanos) {
-        activity.visited(context.ringWindow.highSeq());
+        activity.visited(context.ringWindow.highSeq(), nowNanos);
         visitsUntilSettled = Math.max(0, visitsUntilSettled - 1);
         if (!isMessageStuck) {
             progressAtNanos = nowNanos;
@@ -288,7 +292,8 @@ public final class Failover {
      * @param leadNanos how much earlier to return true, to allow for the delay in publishing the result to the peers
      */
     private boolean isTokenOverdue(long leadNanos) {
-        long idleNanos = timing(activity.doOthersExpectTokenSoon()).idleNanos();
+        long idleNanos =
+                timing(activity.doOthersExpectTokenSoon(tokenSentNanos)).idleNanos();
         return isStalled() && checkedNanos + leadNanos - tokenSentNanos >= idleNanos + timing().evictionNanos();
     }
 
