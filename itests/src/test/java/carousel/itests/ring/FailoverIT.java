@@ -208,8 +208,8 @@ class FailoverIT {
         Duration fastest = flap(3);
 
         assertTrue(fastest.compareTo(COROSYNC_SCHEDULE) >= 0, fastest.toString());
-        awaitLog(3, "Node 3 (this node) is quarantined");
         ring.awaitRing(1, 2, 3);
+        assertFalse(ring.log(3).contains("is quarantined"), ring.log(3));
     }
 
     @Test

@@ -10,21 +10,25 @@ record Departures(
         Peers peers,
         FaultLog faults,
         FailureDetector detector,
+        Outages outages,
         Readmission readmission,
         Quarantine quarantine,
         LegacyQuarantine legacyQuarantine) {
 
     /**
-     * Records the members of the previous ring that left without a leave message.
+     * Records the members of the previous ring that left without a leave message, and the nodes that fell silent while
+     * they were joining. Both have stalled the ring.
      *
      * @return whether this node was separated from a majority that is still running
      */
-    boolean record(NodeSet lost) {
+    boolean record(NodeSet lostMembers) {
+        NodeSet lost = outages.failedToJoin();
+        lost.addAll(lostMembers);
         NodeSet absent = peers.select(lost, id -> !context.members.contains(id));
-        NodeSet silent = peers.select(absent, peers::isSilent);
+        NodeSet silent = peers.select(absent, outages::wasSilent);
         if (!peers.isMajority(lost)) {
             for (int i = 0; i < silent.size(); i++) {
-                evicted(silent.get(i));
+                evicted(silent.get(i), lostMembers.contains(silent.get(i)));
             }
             return false;
         }
@@ -38,9 +42,14 @@ record Departures(
                 Kind.ISOLATED,
                 "was separated from " + FaultLog.nodes(lost) + ": " + cause(silent, isPlanned));
         if (!isPlanned) {
-            quarantine.separated();
+            quarantine.separated(
+                    lost, !peers.select(silent, this::isLegacyAndBack).isEmpty());
         }
         return true;
+    }
+
+    private boolean isLegacyAndBack(int nodeId) {
+        return peers.isLegacy(nodeId) && outages.hasEnded(nodeId);
     }
 
     private String cause(NodeSet silent, boolean isPlanned) {
@@ -49,30 +58,31 @@ record Departures(
         }
         return silent.isEmpty()
                 ? "they formed a ring without this node, for example because it was paused"
-                : "node " + Integer.toUnsignedString(silent.get(0)) + " has not responded for "
-                        + silence(silent.get(0));
+                : "node " + Integer.toUnsignedString(silent.get(0)) + " " + silence(silent.get(0));
     }
 
     private boolean hasExited(int nodeId) {
-        return !peers.isSilent(nodeId) && !peers.isReachable(nodeId);
+        return !outages.wasSilent(nodeId) && !peers.isReachable(nodeId);
     }
 
-    private void evicted(int nodeId) {
+    private void evicted(int nodeId, boolean wasMember) {
         NodeSet observers = detector.reportingSilence(
                 context.members, nodeId, peers.timing().responsiveNanos());
         faults.add(
                 nodeId,
                 Kind.UNRESPONSIVE,
-                "was removed from the ring: it has not responded for " + silence(nodeId)
+                (wasMember ? "was removed from the ring: it " : "failed to join the ring: it ")
+                        + silence(nodeId)
                         + (observers.isEmpty() ? "" : ", as confirmed by " + FaultLog.nodes(observers)));
         if (!peers.isLegacy(nodeId)) {
             readmission.separated(nodeId);
         } else if (!peers.hadPlannedOutage(nodeId)) {
-            legacyQuarantine.evicted(nodeId);
+            legacyQuarantine.evicted(nodeId, outages.hasEnded(nodeId));
         }
     }
 
     private String silence(int nodeId) {
-        return FaultLog.seconds(peers.links().unansweredNanos(nodeId));
+        return (outages.hasEnded(nodeId) ? "did not respond for " : "has not responded for ")
+                + FaultLog.seconds(outages.silenceNanos(nodeId));
     }
 }

@@ -34,6 +34,7 @@ public final class Failover {
     private final QuarantinedPeers quarantinedPeers;
     private final LegacyQuarantine legacyQuarantine;
     private final Readmission readmission;
+    private final Outages outages;
     private final Departures departures;
     private final LoopTimer timer;
 
@@ -92,6 +93,7 @@ public final class Failover {
             timer.cancel();
             isFast = false;
             quality.reset();
+            outages.clear();
             legacyQuarantine.clear();
             quarantine.release("adaptive failure detection was disabled");
             context.network.confineTo(null);
@@ -238,7 +240,9 @@ public final class Failover {
         if (quarantine.isActive()) {
             quality.reset();
             quarantine.update(wasPaused);
-        } else if (peers.isQuarantineEnabled() && !quarantine.holdDown().isOverridden() && quality.isAtFault()) {
+        } else if (!quarantine.holdDown().isOverridden()
+                && quality.isAtFault()
+                && quarantine.isAllowed(context.members)) {
             if (context.members.size() > 1) {
                 states.gathering().sendLeave();
             }
@@ -252,6 +256,11 @@ public final class Failover {
         mustWithdraw = false;
         NodeSet candidates = states.gathering().expectedMembers();
         detector.trackNewcomers(candidates);
+        if (isStalled()) {
+            outages.update(candidates);
+        } else {
+            outages.clear();
+        }
         if (candidates.size() <= 1) {
             return;
         }
@@ -337,6 +346,7 @@ public final class Failover {
         if (departures.record(lost)) {
             quality.reset();
         }
+        outages.clear();
         publish();
         scheduleCheck();
     }

@@ -66,8 +66,7 @@ final class FailureDetector {
                         && suspects.allMatch(id ->
                                 !context.members.contains(id) || peers.note(id).isFast()));
         // A non-member may belong to the ring of other candidates, which would adopt the accusation. So they must
-        // confirm
-        // its silence too.
+        // confirm its silence too.
         NodeSet others = peers.select(candidates, id -> !suspects.contains(id));
         return mayEvict
                         && suspects.allMatch(

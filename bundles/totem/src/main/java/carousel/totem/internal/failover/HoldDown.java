@@ -59,6 +59,15 @@ final class HoldDown {
         restart();
     }
 
+    /**
+     * Starts a quarantine of only one token timeout, after a first failure that ended just before the node was removed
+     * (protocol rule Q-9).
+     */
+    void startBriefly() {
+        reason = Reason.FLAPPING;
+        restart();
+    }
+
     /** Restarts the period for which the links must stay healthy before the quarantine ends. */
     void restart() {
         healthySinceNanos = context.loop.nanoTime();
@@ -84,8 +93,10 @@ final class HoldDown {
     }
 
     long durationNanos() {
-        int doublings = Math.min(Math.max(0, failures - 2), MAX_DOUBLINGS);
-        return TimeUnit.MILLISECONDS.toNanos(peers.settings().quarantineMillis()) << doublings;
+        long configuredNanos = TimeUnit.MILLISECONDS.toNanos(peers.settings().quarantineMillis());
+        return failures < 2
+                ? Math.min(configuredNanos, peers.timing().tokenNanos())
+                : configuredNanos << Math.min(failures - 2, MAX_DOUBLINGS);
     }
 
     /** Returns the seconds until the quarantine may end, rounded up, or 0 if the node is not quarantined. */

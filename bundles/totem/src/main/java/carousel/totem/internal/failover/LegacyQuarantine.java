@@ -49,14 +49,24 @@ final class LegacyQuarantine {
         this.peers = peers;
     }
 
-    /** Counts an eviction of a legacy node, and requests its quarantine if it was also evicted recently. */
-    void evicted(int nodeId) {
+    /**
+     * Counts an eviction of a legacy node, and requests its quarantine if it was also evicted recently.
+     *
+     * @param isBack whether the node already responds again, which is enough for a brief quarantine (protocol rule Q-9)
+     */
+    void evicted(int nodeId, boolean isBack) {
         if (!peers.isQuarantineEnabled()) {
             return;
         }
         Suspect suspect = suspect(nodeId);
-        if (!suspect.holdDown.isActive() && !isExcluded(nodeId) && suspect.holdDown.countFailure() > 1) {
+        if (suspect.holdDown.isActive() || isExcluded(nodeId)) {
+            return;
+        }
+        if (suspect.holdDown.countFailure() > 1) {
             accuse(suspect, Reason.FLAPPING);
+        } else if (isBack) {
+            suspect.holdDown.startBriefly();
+            suspect.reachableAtNanos = context.loop.nanoTime();
         }
     }
 

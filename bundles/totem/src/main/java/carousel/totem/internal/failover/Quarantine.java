@@ -34,24 +34,45 @@ final class Quarantine {
     }
 
     /**
+     * Returns whether this node may enter quarantine (protocol rule Q-4).
+     *
+     * @param ring the nodes with which it has or last had a ring
+     */
+    boolean isAllowed(NodeSet ring) {
+        NodeSet others = peers.select(id -> ring.contains(id) || peers.isReachable(id));
+        return peers.isQuarantineEnabled() && !wouldBeNeededAfterAStop(others);
+    }
+
+    /**
      * Records that this node lost contact with the majority. Enters quarantine if that has happened repeatedly within a
      * short time (protocol rule Q-1).
+     *
+     * @param isBackWithLegacyNodes whether the outage is already over and the lost nodes include a legacy node, which
+     *     is enough for a brief quarantine (protocol rule Q-9)
      */
-    void separated() {
+    void separated(NodeSet lost, boolean isBackWithLegacyNodes) {
         int failures = holdDown.countFailure();
-        if (failures > 1 && !peers.isMajority(context.members) && peers.isQuarantineEnabled()) {
-            enter(Reason.FLAPPING, "it lost contact with the majority " + failures + " times in quick succession");
+        NodeSet ring = peers.select(id -> lost.contains(id) || context.members.contains(id));
+        if (peers.isMajority(context.members) || !isAllowed(ring)) {
+            return;
+        }
+        if (failures > 1) {
+            holdDown.start(Reason.FLAPPING);
+            entered("it lost contact with the majority " + failures + " times in quick succession");
+        } else if (isBackWithLegacyNodes) {
+            holdDown.startBriefly();
+            entered("its links have only just recovered, and another outage would stall the ring for a long time");
         }
     }
 
     /** Enters quarantine because this node's network paths slow down the ring (protocol rule Q-2). */
     void degraded(Reason why, String evidence) {
         holdDown.countFailure();
-        enter(why, evidence);
+        holdDown.start(why);
+        entered(evidence);
     }
 
-    private void enter(Reason why, String evidence) {
-        holdDown.start(why);
+    private void entered(String evidence) {
         dispensableAtNanos = context.loop.nanoTime();
         context.network.confineTo(context.members);
         faults.add(
@@ -86,9 +107,7 @@ final class Quarantine {
         } else if (holdDown.remainingSeconds() == 0) {
             release("its links have been healthy for " + FaultLog.seconds(holdDown.durationNanos()));
         } else if (nowNanos - dispensableAtNanos >= graceNanos) {
-            release("the reachable nodes need this node's vote for quorum");
-        } else if (holdDown.healthyNanos() >= peers.timing().tokenNanos() && wouldBeNeededAfterAStop(outside)) {
-            release("its links are healthy, and the other nodes would lose quorum if one of them stopped");
+            release("the reachable nodes need this node's vote for quorum, or would need it if one of them stopped");
         }
     }
 
@@ -96,9 +115,10 @@ final class Quarantine {
      * Returns whether the other nodes all use Corosync's timing and have no vote to spare. When one of them stops, the
      * rest form their new ring within milliseconds, before this node could offer its vote.
      */
-    private boolean wouldBeNeededAfterAStop(NodeSet outside) {
-        NodeSet available = peers.select(outside, id -> !peers.note(id).isQuarantined());
+    private boolean wouldBeNeededAfterAStop(NodeSet others) {
+        NodeSet available = peers.select(others, id -> !peers.note(id).isQuarantined());
         return available.allMatch(peers::isLegacy)
+                && peers.isMajority(available)
                 && !available.allMatch(stopped -> peers.isMajority(peers.select(available, id -> id != stopped)));
     }
 
@@ -112,17 +132,17 @@ final class Quarantine {
         }
         // Corosync daemons do not report whether they are quorate, so calculate it from their votes.
         NodeSet all = peers.select(id -> outside.contains(id) || context.members.contains(id));
-        return !peers.isMajority(available) && peers.isMajorityWithSelf(all);
+        return (!peers.isMajority(available) && peers.isMajorityWithSelf(all)) || wouldBeNeededAfterAStop(outside);
     }
 
     /**
      * Returns whether the members that a join message proposes form a majority only if quarantined nodes, such as this
-     * one, are counted.
+     * one, are counted, or would do so if one of them stopped.
      */
     boolean isNeededFor(NodeSet proposed) {
-        return peers.isMajorityWithSelf(proposed)
-                && !peers.isMajority(
-                        peers.select(proposed, id -> !peers.note(id).isQuarantined()));
+        NodeSet available = peers.select(proposed, id -> !peers.note(id).isQuarantined());
+        return (peers.isMajorityWithSelf(proposed) && !peers.isMajority(available))
+                || wouldBeNeededAfterAStop(proposed);
     }
 
     /** Ends the quarantine. Does nothing if there is none. */

@@ -62,7 +62,7 @@ final class QuarantinedPeers {
         String cause = node.reason() == Reason.SLOW
                 ? "its slow, lossy or broken paths delayed the ring (path from this node: "
                         + peers.describePath(node.nodeId()) + ")"
-                : "it lost contact with the majority repeatedly";
+                : "it lost contact with the majority repeatedly, or has only just regained it";
         faults.add(
                 node.nodeId(),
                 Kind.QUARANTINED,

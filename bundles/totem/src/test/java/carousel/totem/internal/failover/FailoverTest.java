@@ -18,6 +18,7 @@ import carousel.totem.internal.wire.MergeDetect;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,53 @@ class FailoverTest {
     void U9_onlySteadyTrafficShortensTheEviction() {
         assertBetween(3000 + 714, 4000, evictionMillisAfterMessages(0));
         assertBetween(3000 + 300, 3500, evictionMillisAfterMessages(20));
+    }
+
+    /** Without parking, the token makes about 30 empty rotations after each message. */
+    @Test
+    void U9_emptyRotationsBetweenMessagesDoNotDelayTheEviction() {
+        TestCluster cluster = new TestCluster(3);
+        List.of(1, 2, 3).forEach(id -> cluster.node(id).totem.setTokenParking(false));
+        for (int i = 0; i < 20; i++) {
+            send(cluster, 2);
+            cluster.runMillis(50);
+        }
+        cluster.node(3).isCut = true;
+
+        assertBetween(3000 + 300, 3500, cluster.millisUntilSize(1, 2));
+        assertEquals(List.of(3), cluster.node(3).ring);
+    }
+
+    /** Node 2 would adopt an accusation by node 1, and drop node 3 before that node has given up quorum. */
+    @Test
+    void U2_silenceOfANonMemberNeedsTheConfirmationOfAllCandidates() {
+        TestCluster cluster = new TestCluster(3);
+        cluster.node(1).isCut = true;
+        cluster.runMillis(10_000);
+        cluster.node(1).isCut = false;
+        cluster.node(1).deafTo = 3;
+        cluster.node(1).rings.clear();
+
+        // Node 2 makes node 3 a candidate at node 1, and keeps reaching it.
+        cluster.runMillis(4200);
+
+        assertEquals(RingState.GATHER, cluster.node(1).totem.status().state());
+        assertEquals(List.of(), cluster.node(1).rings);
+    }
+
+    /** Nodes 4 and 5 are cut off. Node 5 withdraws while node 4 is in RECOVERY for a ring of these two. */
+    @Test
+    void U3_isolatedNodeDoesNotWaitForARingWhoseMemberHasWithdrawn() {
+        TestCluster cluster = new TestCluster(5);
+        List.of(1, 2, 3).forEach(id -> cluster.node(id).isCut = true);
+        cluster.millisUntil(() -> cluster.node(4).totem.status().state() == RingState.RECOVERY);
+        cluster.node(5).areDatagramsLost = true;
+        long sequence = cluster.node(4).totem.status().ring().sequence() + 100;
+        cluster.node(5).forcedNote = new RingNote(
+                        true, false, false, false, false, false, sequence, 3000, null, 0, List.of(), List.of())
+                .encode();
+
+        assertBetween(0, 1000, cluster.millisUntilSize(4, 1));
     }
 
     @Test
@@ -254,25 +302,36 @@ class FailoverTest {
     }
 
     @Test
-    void Q4_quarantinedNodeJoinsADaemonThatIsLeftAlone() {
-        TestCluster cluster = withQuarantinedNode(1, 2);
-
-        cluster.node(2).totem.leave(() -> {});
-
-        assertBetween(0, 1500, cluster.millisUntil(() -> cluster.node(1).ring.equals(List.of(1, 3))));
+    void Q4_flappingNodeStaysWithDaemonsThatHaveNoVoteToSpare() {
+        TestCluster cluster = new TestCluster(3, 1, 2);
+        for (int i = 0; i < 3; i++) {
+            flap(cluster, 3);
+            assertEquals(List.of(), quarantined(cluster, 3));
+            assertBetween(0, 1500, cluster.millisUntilSize(1, 3));
+            cluster.runMillis(500);
+        }
     }
 
-    @Test
-    void Q4_healthyNodeRejoinsEarlyIfTheDaemonsHaveNoVoteToSpare() {
-        TestCluster cluster = withQuarantinedNode(1, 2);
-        assertBetween(1900, 3000, cluster.millisUntilSize(1, 3));
-        cluster.runMillis(100);
+    /** In the larger cluster, the slow node is quarantined until the first daemon stops. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void Q4_stoppingDaemonsKeepsQuorumWhileTheLinksAreStillBad(int size) {
+        TestCluster cluster =
+                new TestCluster(size, IntStream.range(1, size).boxed().toArray(Integer[]::new));
+        cluster.node(size).roundTripMillis = 900;
+        cluster.runMillis(10_000);
+        assertEquals(size == 3 ? List.of() : List.of(5), quarantined(cluster, size));
         cluster.node(1).rings.clear();
 
-        cluster.node(2).totem.leave(() -> {});
-        cluster.runMillis(1000);
+        for (int daemon = 2; daemon <= size / 2 + 1; daemon++) {
+            cluster.node(daemon).totem.leave(() -> {});
+            cluster.runMillis(100);
+            cluster.node(daemon).isCut = true;
+            cluster.runMillis(1000);
+        }
 
-        assertEquals(List.of(List.of(1, 3)), cluster.node(1).rings);
+        List<List<Integer>> rings = cluster.node(1).rings;
+        assertEquals(size / 2 + 1, rings.stream().mapToInt(List::size).min().orElseThrow(), rings.toString());
     }
 
     @Test

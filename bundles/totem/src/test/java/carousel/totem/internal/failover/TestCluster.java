@@ -80,6 +80,14 @@ final class TestCluster {
         boolean isCutPlanned;
         boolean isPaused;
         boolean areReportsLost;
+        boolean areDatagramsLost;
+
+        /** The node from which nothing arrives, or 0. */
+        int deafTo;
+
+        /** Replaces the note that the node publishes, unless it is empty. */
+        ByteBuffer forcedNote = ByteBuffer.allocate(0);
+
         long roundTripMillis;
         int lossPercent;
 
@@ -111,12 +119,12 @@ final class TestCluster {
                 return;
             }
             for (Member peer : members) {
-                if (peer != this && !isCut && !peer.isCut && !peer.isPaused) {
+                if (peer != this && !isCut && !peer.isCut && !peer.isPaused && peer.id != deafTo) {
                     answeredAtMillis.put(peer.id, nowMillis);
                     if (nowMillis % REPORT_MILLIS == 0 && !peer.areReportsLost) {
                         members.forEach(other ->
                                 reportedSilenceNanos.put(List.of(peer.id, other.id), peer.unansweredNanos(other.id)));
-                        notes.put(peer.id, peer.ownNote);
+                        notes.put(peer.id, peer.forcedNote.hasRemaining() ? peer.forcedNote : peer.ownNote);
                         noteAtMillis.put(peer.id, nowMillis);
                         totem.connectivityChanged();
                     }
@@ -136,7 +144,7 @@ final class TestCluster {
         @Override
         public void unicast(int nodeId, ByteBuffer datagram) {
             Member target = node(nodeId);
-            if (target == this || (!isCut && !target.isCut)) {
+            if (target == this || (!isCut && !target.isCut && !areDatagramsLost && target.deafTo != id)) {
                 ByteBuffer copy = copy(datagram);
                 target.inbox.add(() -> target.totem.received(id, copy));
             }

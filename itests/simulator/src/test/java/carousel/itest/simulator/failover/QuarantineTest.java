@@ -48,6 +48,15 @@ class QuarantineTest {
         assertTrue(result.longestGapMillis() <= 4500, result.toString());
     }
 
+    /** Each outage ends before Corosync's timeouts do, and the links come up before the next one begins. */
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "1 2 3 4"})
+    void flappingNodeStallsAMixedRingOnlyOnce(String daemons) throws PlanFormatException {
+        String steps = "nodes 5; seconds 48; at 20 partition 5; at 29 heal; at 34 partition 5; at 43 heal; daemons ";
+
+        assertEquals(1, run(steps + daemons, 1).ringChanges());
+    }
+
     @Test
     void repeatedPlannedOutagesChangeNothing() throws PlanFormatException {
         StringBuilder steps = new StringBuilder("nodes 3; seconds 50");
