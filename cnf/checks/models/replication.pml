@@ -111,6 +111,7 @@ inline advanceCommit() {
     }
     if
     :: LED.commit > u ->
+        printf("term %d commits entry %d\n", ME.term, LED.commit);
         for (j : 1 .. LED.commit) { LED.acks[j] = 0 }
         checkProperties()
     :: else
@@ -162,6 +163,8 @@ inline enterTerm(newTerm) {
 
 /* The leader's entry is available to the others before the leader has synced it (Z-4). */
 inline propose(newConfig) {
+    printf("node %d appends entry %d in term %d: seats %x, identities %x, changing %d\n",
+            n, LED.length + 1, ME.term, (newConfig >> 8) & 15, VOTERS(newConfig), newConfig / CHANGING);
     LED.config[LED.length + 1] = newConfig;
     LED.length++;
     LED.entryTerm[LED.length] = ME.term;
@@ -173,6 +176,7 @@ inline propose(newConfig) {
 
 /* Z-4. The message carries the entries of the leader of term t up to index i, or a snapshot of them. */
 inline receiveAppend(t, i) {
+    printf("node %d receives the log of term %d up to entry %d\n", n, t, i);
     enterTerm(t);
     if
     :: HAS_ENTRY(t, i)
@@ -211,6 +215,7 @@ inline becomeLeaderIfElected() {
     holds = (ME.takeover && !noAllSurvivors -> (ME.votes & VOTERS(next)) == VOTERS(next) : IS_QUORUM(ME.votes, next));
     if
     :: ME.candidate && holds ->
+        printf("node %d wins term %d, takeover %d\n", n, ME.term, ME.takeover != 0);
         oneLeaderPerTerm = LED.length == 0;
         assert(oneLeaderPerTerm);
         for (j : 1 .. ME.length) {
@@ -233,6 +238,7 @@ inline becomeLeaderIfElected() {
 
 /* Z-3. Node m grants its vote to node n, and syncs the term first. Its log may stay unsynced. */
 inline collectVote() {
+    printf("node %d votes for node %d in term %d\n", m, n, ME.term);
     ME.votes = ME.votes | IDENTITY(m);
     if
     :: m != n && members[m].term < ME.term ->
@@ -288,6 +294,7 @@ inline reconfigure(kind) {
 
 /* A restart keeps the synced term and the first i entries, which include the synced ones. */
 inline crash(i) {
+    printf("node %d restarts with term %d and %d entries\n", n, ME.syncedTerm, i);
     crashesLeft--;
     ME.term = ME.syncedTerm;
     ME.lastTerm = terms[ME.lastTerm].entryTerm[i]; ME.length = i; ME.syncedLength = i;
@@ -300,6 +307,7 @@ inline crash(i) {
 
 /* Z-1. This is also a restart of a member that has no data directory. */
 inline loseDisk() {
+    printf("node %d loses its disk\n", n);
     diskLossesLeft--;
     replaced = (noNewIdentity -> replaced : replaced | (1 << n));
     ME.term = 0; ME.syncedTerm = 0; ME.lastTerm = 0; ME.length = 0; ME.syncedLength = 0;
