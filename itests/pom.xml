@@ -53,6 +53,7 @@
     <dependency><groupId>carousel</groupId><artifactId>carousel.embedded</artifactId><version>${project.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.blocks</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.loop</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.knet</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.itest.doubles</artifactId><version>${project.version}</version><scope>test</scope></dependency>
