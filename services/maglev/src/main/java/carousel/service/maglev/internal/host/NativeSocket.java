@@ -1,0 +1,169 @@
+package carousel.service.maglev.internal.host;
+
+import com.sun.jna.Memory;
+import com.sun.jna.Native;
+import com.sun.jna.NativeLibrary;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+
+/** A non-blocking Linux socket of a kind that Java does not offer. Do not close it while another thread uses it. */
+public final class NativeSocket implements AutoCloseable {
+    public static final int NETLINK = 16;
+    public static final int PACKET = 17;
+    public static final int STREAM = 1;
+    public static final int DATAGRAM = 2;
+    public static final int RAW = 3;
+
+    private static final int INET = 2;
+    private static final int INET6 = 10;
+    private static final int NON_BLOCKING = 0x800;
+    private static final int CLOSE_ON_EXEC = 0x80000;
+    private static final int SOCKET_LEVEL = 1;
+    private static final int RECEIVE_BUFFER_FORCE = 33;
+    private static final int ATTACH_FILTER = 26;
+    private static final int EINTR = 4;
+    private static final int EAGAIN = 11;
+    private static final short READABLE = 1;
+    private static final int POLL_ENTRY_BYTES = 8;
+    private static final int ADDRESS_BYTES = 28;
+
+    /** The C functions. They are bound when this class is first used, so a node that needs none does not load JNA. */
+    private static final class Calls {
+        static {
+            Native.register(Calls.class, NativeLibrary.getProcess());
+        }
+
+        private Calls() {}
+
+        static native int socket(int family, int type, int protocol);
+
+        static native int bind(int socket, byte[] address, int length);
+
+        static native int listen(int socket, int backlog);
+
+        static native int getsockname(int socket, byte[] address, int[] length);
+
+        static native int setsockopt(int socket, int level, int option, byte[] value, int length);
+
+        static native long sendto(int socket, byte[] data, long length, int flags, byte[] address, int addressLength);
+
+        static native long recv(int socket, byte[] data, long length, int flags);
+
+        static native int poll(byte[] entries, long count, int timeoutMillis);
+
+        static native int close(int socket);
+
+        static native String strerror(int errno);
+    }
+
+    private final int descriptor;
+    private boolean isClosed;
+
+    private NativeSocket(int descriptor) {
+        this.descriptor = descriptor;
+    }
+
+    /** Opens a socket. The arguments are those of socket(2). */
+    public static NativeSocket open(int family, int type, int protocol) throws IOException {
+        try {
+            return new NativeSocket(checked(Calls.socket(family, type | NON_BLOCKING | CLOSE_ON_EXEC, protocol)));
+        } catch (LinkageError e) {
+            throw new IOException("JNA cannot load its native library", e);
+        }
+    }
+
+    /** Returns the socket family for an address. */
+    public static int familyOf(InetAddress address) {
+        return address instanceof Inet4Address ? INET : INET6;
+    }
+
+    private static int checked(long result) throws IOException {
+        if (result < 0) {
+            int errno = Native.getLastError();
+            throw new IOException(Calls.strerror(errno));
+        }
+        return (int) result;
+    }
+
+    /** Returns a buffer for a C structure. */
+    static ByteBuffer structure(int lengthBytes) {
+        return ByteBuffer.allocate(lengthBytes).order(ByteOrder.nativeOrder());
+    }
+
+    private static byte[] socketAddress(InetAddress address) {
+        return structure(ADDRESS_BYTES)
+                .putShort(0, (short) familyOf(address))
+                .put(address instanceof Inet4Address ? 4 : 8, address.getAddress())
+                .array();
+    }
+
+    void bind(byte[] socketAddress) throws IOException {
+        checked(Calls.bind(descriptor, socketAddress, socketAddress.length));
+    }
+
+    /** Binds the socket to a free port of a local address, and returns the port. */
+    public int bindToFreePort(InetAddress address) throws IOException {
+        bind(socketAddress(address));
+        byte[] bound = new byte[ADDRESS_BYTES];
+        checked(Calls.getsockname(descriptor, bound, new int[] {bound.length}));
+        return Short.toUnsignedInt(ByteBuffer.wrap(bound).getShort(2));
+    }
+
+    public void listen() throws IOException {
+        checked(Calls.listen(descriptor, 1));
+    }
+
+    /** Enlarges the receive buffer. Without {@code CAP_NET_ADMIN}, the buffer keeps its size. */
+    public void enlargeReceiveBuffer(int sizeBytes) {
+        byte[] value = structure(Integer.BYTES).putInt(sizeBytes).array();
+        Calls.setsockopt(descriptor, SOCKET_LEVEL, RECEIVE_BUFFER_FORCE, value, value.length);
+    }
+
+    /** Replaces the filter that decides which packets the socket receives. */
+    public void setFilter(SocketFilter filter) throws IOException {
+        byte[] code = filter.code();
+        try (Memory instructions = new Memory(code.length);
+                Memory program = new Memory(2L * Native.POINTER_SIZE)) {
+            instructions.write(0, code, 0, code.length);
+            program.clear();
+            program.setShort(0, (short) filter.length());
+            program.setPointer(Native.POINTER_SIZE, instructions);
+            byte[] value = program.getByteArray(0, 2 * Native.POINTER_SIZE);
+            checked(Calls.setsockopt(descriptor, SOCKET_LEVEL, ATTACH_FILTER, value, value.length));
+        }
+    }
+
+    public void send(byte[] data, InetAddress destination) throws IOException {
+        checked(Calls.sendto(descriptor, data, data.length, 0, socketAddress(destination), ADDRESS_BYTES));
+    }
+
+    /** Receives one datagram, and truncates it if it does not fit. Returns its length, or -1 if there is none. */
+    public int receive(byte[] buffer) throws IOException {
+        long length = Calls.recv(descriptor, buffer, buffer.length, 0);
+        if (length < 0 && (Native.getLastError() == EAGAIN || Native.getLastError() == EINTR)) {
+            return -1;
+        }
+        return checked(length);
+    }
+
+    /** Blocks until one of the sockets has data or an error, or until the timeout expires. */
+    public static void await(List<NativeSocket> sockets, int timeoutMillis) {
+        ByteBuffer entries =
+                ByteBuffer.allocate(POLL_ENTRY_BYTES * sockets.size()).order(ByteOrder.nativeOrder());
+        sockets.forEach(
+                socket -> entries.putInt(socket.descriptor).putShort(READABLE).putShort((short) 0));
+        Calls.poll(entries.array(), sockets.size(), timeoutMillis);
+    }
+
+    @Override
+    public void close() {
+        if (!isClosed) {
+            isClosed = true;
+            Calls.close(descriptor);
+        }
+    }
+}
