@@ -1,0 +1,17 @@
+package carousel.service.maglev.internal.health;
+
+import java.net.InetAddress;
+import java.util.List;
+
+/**
+ * A health check of one address, shared by all backends with that check and address.
+ *
+ * @param name unique on this node
+ * @param paths the paths that must work, one for each pool with such a backend; empty to check only the address itself
+ */
+public record Probe(String name, Check check, InetAddress address, List<ServicePath> paths) {
+    /** Returns the name by which members report the probe of a backend to each other. Release 0.2.0 uses the same names. */
+    public static String name(Check check, InetAddress address) {
+        return check.name() + " " + address.getHostAddress();
+    }
+}

@@ -1,0 +1,10 @@
+package carousel.service.maglev.internal.health;
+
+import java.util.function.Consumer;
+
+/** Runs health checks. */
+@FunctionalInterface
+public interface Prober {
+    /** Runs one check. Calls back at most once, on the event loop, when the check has ended or timed out. */
+    void check(Probe probe, Consumer<CheckResult> callback);
+}
