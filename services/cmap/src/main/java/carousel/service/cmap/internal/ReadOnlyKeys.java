@@ -14,7 +14,9 @@ final class ReadOnlyKeys {
             "runtime.totem.",
             "uidgid.config.",
             "system.",
-            "nodelist.");
+            "nodelist.",
+            // these keys name programs that run as root
+            "maglev.command.");
 
     private static final Set<String> KEYS = Set.of(
             "totem.crypto_cipher",

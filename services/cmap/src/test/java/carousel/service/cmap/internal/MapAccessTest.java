@@ -103,6 +103,7 @@ class MapAccessTest {
                 "config.reload_in_progress",
                 "quorum.wait_for_all",
                 "quorum.auto_tie_breaker_node",
+                "maglev.command.web",
                 "maglev.hook"
             })
     void readOnlyKeysAreNotWritten(String key) {
