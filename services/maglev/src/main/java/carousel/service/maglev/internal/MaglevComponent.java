@@ -8,6 +8,7 @@ import carousel.api.quorum.Quorum;
 import carousel.api.service.ClusterService;
 import carousel.service.maglev.internal.control.Installer;
 import carousel.service.maglev.internal.control.MaglevService;
+import carousel.service.maglev.internal.control.NetworkEvents;
 import carousel.service.maglev.internal.control.RouteAnnouncer;
 import carousel.service.maglev.internal.plane.TunPlane;
 import java.time.Duration;
@@ -50,12 +51,14 @@ public final class MaglevComponent {
     private final Installer installer =
             new Installer(thread, new RouteAnnouncer(hookThread, System::nanoTime, HOOK_TIMEOUT));
     private final MaglevService service = new MaglevService(installer, ForkJoinPool.commonPool());
+    private final NetworkEvents events = new NetworkEvents(installer::requestReconcile);
     private final TunPlane tun = new TunPlane(System::nanoTime);
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<DataPlane> plane;
 
     @Activate
     public MaglevComponent(BundleContext bundle) {
+        installer.addStep(events);
         plane = bundle.registerService(
                 DataPlane.class, tun, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_RANKING, TUN_RANKING)));
         registration = bundle.registerService(ClusterService.class, service, null);
@@ -65,7 +68,7 @@ public final class MaglevComponent {
         return Executors.newSingleThreadExecutor(DaemonThreads.named(name));
     }
 
-    /** Withdraws the virtual addresses' routes and stops forwarding, unless {@code maglev.persistent} is set. */
+    /** Withdraws the virtual addresses' routes and stops forwarding; see {@link Installer#stop}. */
     @Deactivate
     void deactivate() throws InterruptedException {
         registration.unregister();
@@ -74,6 +77,7 @@ public final class MaglevComponent {
         if (!thread.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             thread.shutdownNow();
         }
+        events.close();
         hookThread.shutdownNow();
         plane.unregister();
         tun.close();

@@ -3,32 +3,58 @@ package carousel.service.maglev.internal;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
+import carousel.service.maglev.internal.control.Finding;
 import carousel.service.maglev.internal.control.MaglevService.Report;
+import carousel.service.maglev.internal.control.NodeCondition;
+import carousel.service.maglev.internal.control.Readiness;
+import carousel.service.maglev.internal.control.RouteAnnouncer.Announcement;
+import carousel.text.Printable;
 import carousel.text.TextTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
-/** Formats the virtual addresses, the backends and any problems. */
-record StateView(ForwardingState state, Report report, Map<String, String> problems, Map<String, Long> counters) {
+/** Formats this node's problems and data planes, the virtual addresses and the backends. */
+final class StateView {
+    private final NodeCondition condition;
+    private final Readiness readiness;
+    private final ForwardingState state;
+    private final Report report;
+    private final Map<String, Long> counters;
+
+    StateView(NodeCondition condition, Report report, Map<String, Long> counters) {
+        this.condition = condition;
+        this.report = report;
+        this.counters = counters;
+        readiness = condition.readiness();
+        state = readiness.state();
+    }
+
     String text() {
         StringBuilder text = new StringBuilder("epoch " + state.epoch() + "\n");
         if (state.addresses().isEmpty()) {
             text.append(
                     "This node does not forward packets: it has no maglev.tunnel.ID key, or no virtual address is configured.\n");
         }
-        problems()
-                .forEach((plane, message) ->
-                        text.append(plane).append(": ").append(message).append('\n'));
+        condition
+                .problems()
+                .forEach(
+                        problem -> text.append(Printable.of(problem.toString())).append('\n'));
         if (!report.problem().isEmpty()) {
             text.append("Configuration not applied: ").append(report.problem()).append('\n');
         }
-        TextTable addresses = new TextTable("ADDRESS", "PORT", "PROTOCOL", "NAME", "POOL", "PACKETS");
+        return text + "\n" + addressTable() + "\n\n" + backendTable() + "\n\n" + planeTable();
+    }
+
+    private TextTable addressTable() {
+        TextTable addresses = new TextTable("ADDRESS", "PORT", "PROTOCOL", "NAME", "POOL", "PACKETS", "THIS NODE");
         for (VirtualAddress address : state.addresses()) {
             addresses.row(
                     AddressText.of(address.address()),
@@ -36,17 +62,61 @@ record StateView(ForwardingState state, Report report, Map<String, String> probl
                     protocol(address),
                     address.name(),
                     address.pool(),
-                    counters.getOrDefault("vip." + address.name() + ".packets", 0L));
+                    counters.getOrDefault("vip." + address.name() + ".packets", 0L),
+                    text(readiness.of(address.address()).level())
+                            + announcement(address).map(known -> ", " + known).orElse(""));
         }
-        TextTable backends = new TextTable("POOL", "BACKEND", "STATE", "SLOTS", "TUNNEL");
+        return addresses;
+    }
+
+    private TextTable backendTable() {
+        TextTable backends = new TextTable("POOL", "BACKEND", "STATE", "SLOTS", "ENCAP", "OWN CHECK");
         for (Pool pool : new TreeMap<>(state.pools()).values()) {
             int[] slots = slots(pool);
             for (int i = 0; i < slots.length; i++) {
                 Backend backend = pool.backends().get(i);
-                backends.row(pool.name(), backend.name(), stateOf(pool, backend), slots[i], encapsulation(backend));
+                String failure = readiness
+                        .finding(pool, backend)
+                        .filter(finding -> !finding.isAlive())
+                        .map(finding -> ": " + finding.detail())
+                        .orElse("");
+                backends.row(
+                        pool.name(),
+                        backend.name(),
+                        stateOf(pool, backend),
+                        slots[i],
+                        encapsulation(backend),
+                        ownCheck(pool, backend) + failure);
             }
         }
-        return text + "\n" + addresses + "\n\n" + backends;
+        return backends;
+    }
+
+    private TextTable planeTable() {
+        TextTable planes = new TextTable("PLANE", "CONDITION", "DEVICES");
+        condition
+                .planes()
+                .forEach((name, plane) -> planes.row(name, condition(plane), String.join(", ", plane.devices())));
+        return planes;
+    }
+
+    private static String condition(PlaneStatus plane) {
+        if (!plane.blocked().containsAll(plane.forwarded())) {
+            return plane.outlivesNode() ? "forwarding, persistent" : "forwarding";
+        }
+        return plane.problems().isEmpty() ? "idle" : "failed";
+    }
+
+    private Optional<String> announcement(VirtualAddress address) {
+        return Optional.ofNullable(condition.announcements().get(address.address()))
+                .map(known -> known == Announcement.UNKNOWN ? "route unknown" : text(known));
+    }
+
+    private String ownCheck(Pool pool, Backend backend) {
+        return readiness
+                .finding(pool, backend)
+                .map(finding -> finding.isAlive() ? "alive" : "dead")
+                .orElse(readiness.isChecked(pool) ? "pending" : "none");
     }
 
     private static String protocol(VirtualAddress address) {
@@ -72,8 +142,8 @@ record StateView(ForwardingState state, Report report, Map<String, String> probl
         return text(backend.state()) + (step == null ? "" : ", " + step + "0 %");
     }
 
-    static String text(Backend.State state) {
-        return state.name().toLowerCase(Locale.ROOT);
+    static String text(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
     }
 
     private static String encapsulation(Backend backend) {
@@ -84,7 +154,7 @@ record StateView(ForwardingState state, Report report, Map<String, String> probl
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("epoch", state.epoch());
         json.put("problem", report.problem());
-        json.put("planes", problems);
+        putCondition(json);
         List<Object> addresses = new ArrayList<>();
         for (VirtualAddress address : state.addresses()) {
             Map<String, Object> one = new LinkedHashMap<>();
@@ -93,6 +163,11 @@ record StateView(ForwardingState state, Report report, Map<String, String> probl
             one.put("proto", protocol(address));
             one.put("port", address.port());
             one.put("pool", address.pool());
+            Readiness.Status status = readiness.of(address.address());
+            one.put("readiness", text(status.level()));
+            one.put("reason", status.reason());
+            Announcement announcement = condition.announcements().get(address.address());
+            one.put("announcement", announcement == null ? "none" : text(announcement));
             addresses.add(one);
         }
         json.put("vips", addresses);
@@ -109,10 +184,32 @@ record StateView(ForwardingState state, Report report, Map<String, String> probl
                 one.put("step", report.steps().getOrDefault(pool.name() + "/" + backend.name(), 10));
                 one.put("slots", slots[i]);
                 one.put("encap", encapsulation(backend));
+                one.put("own_check", ownCheck(pool, backend));
+                one.put(
+                        "own_check_detail",
+                        readiness.finding(pool, backend).map(Finding::detail).orElse(""));
                 backends.add(one);
             }
         }
         json.put("backends", backends);
         return json;
+    }
+
+    private void putCondition(Map<String, Object> json) {
+        Map<String, String> planeProblems = new TreeMap<>();
+        List<Object> planes = new ArrayList<>();
+        condition.planes().forEach((name, plane) -> {
+            if (!plane.problems().isEmpty()) {
+                planeProblems.put(name, String.join(" ", plane.problems()));
+            }
+            planes.add(new TreeMap<>(Map.of("plane", name, "condition", condition(plane), "devices", plane.devices())));
+        });
+        json.put("planes", planeProblems);
+        json.put("data_planes", planes);
+        json.put(
+                "problems",
+                condition.problems().stream()
+                        .map(problem -> new TreeMap<>(Map.of("subject", problem.subject(), "text", problem.message())))
+                        .toList());
     }
 }

@@ -54,14 +54,17 @@ class MaglevCommandTest {
         assertEquals(
                 List.of(
                         "",
-                        "ADDRESS PORT PROTOCOL NAME POOL PACKETS",
-                        "192.0.2.10 80 tcp web web 1",
+                        "ADDRESS PORT PROTOCOL NAME POOL PACKETS THIS NODE",
+                        "192.0.2.10 80 tcp web web 1 ready",
                         "",
-                        "POOL BACKEND STATE SLOTS TUNNEL",
-                        "web 10.77.0.11 up 21846 gre",
-                        "web 10.77.0.12 up 21846 gre",
-                        "web 10.77.0.13 up 21845 gre"),
-                lines().subList(1, 9));
+                        "POOL BACKEND STATE SLOTS ENCAP OWN CHECK",
+                        "web 10.77.0.11 up 21846 gre none",
+                        "web 10.77.0.12 up 21846 gre none",
+                        "web 10.77.0.13 up 21845 gre none",
+                        "",
+                        "PLANE CONDITION DEVICES",
+                        "memory forwarding"),
+                lines().stream().skip(1).toList());
         assertTrue(run("state", "--json").contains("\"name\": \"10.77.0.13\", \"addr\": \"10.77.0.13\""));
     }
 
@@ -115,6 +118,9 @@ class MaglevCommandTest {
             delimiter = '|',
             value = {
                 "stat | Invalid arguments. Usage:",
+                "drain | Invalid arguments. Usage:",
+                "weight 10.77.0.11 65536 | The weight is \"65536\", expected a number from 0 to 65535.",
+                "enable 10.77.0.99 | There is no backend \"10.77.0.99\". Run \"carousel maglev\" to list the backends.",
                 "lookup 10.9.1.5:51000 | Invalid arguments. Usage:",
                 "replay /in /out --json | Invalid arguments. Usage:",
                 "lookup 10.9.1.5 192.0.2.10:80 | \"10.9.1.5\" is not an address with a port, such as 10.9.1.5:51000 or [2001:db8::5]:51000.",
@@ -187,5 +193,16 @@ class MaglevCommandTest {
         balancer.configure();
 
         assertEquals(run("lookup", "10.9.1.5:51000", "192.0.2.10:80"), run("way", "10.9.1.5:51000", "192.0.2.10:80"));
+    }
+
+    @Test
+    void showsWhyAddressIsNotServed() throws Exception {
+        balancer.configure();
+        balancer.installer.remove(balancer.plane);
+        assertEquals(
+                "192.0.2.10: Not served by this node. No data plane can forward it. Fix the problems of the data planes.",
+                lines().get(1));
+        assertTrue(lines().contains("192.0.2.10 80 tcp web web 0 blocked"), run());
+        assertTrue(run("--json").contains("\"readiness\": \"blocked\""), run("--json"));
     }
 }

@@ -7,6 +7,7 @@ import carousel.itest.doubles.ManualLoop;
 import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
+import carousel.service.maglev.internal.health.CheckResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class BalancerTarget {
                 () -> true,
                 () -> "1".repeat(32),
                 new Installer(DISCARD, new RouteAnnouncer(DISCARD, loop::nanoTime, Duration.ZERO)),
-                (probe, answer) -> loop.execute(() -> answer.accept(true)));
+                (probe, answer) -> loop.execute(() -> answer.accept(CheckResult.PASSED)));
         group.togglePeer();
     }
 

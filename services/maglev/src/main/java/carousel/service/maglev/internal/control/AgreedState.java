@@ -14,7 +14,7 @@ import java.util.TreeMap;
  *     configuration file; 0 if the balancers have not had the quorum to accept a file's keys yet
  * @param keys the configuration keys, without the prefix {@code maglev.}
  * @param steps the current step of each backend that is in slow start
- * @param dead the health checks, by {@link Probe#name}, that fail on a majority of the balancers
+ * @param dead the health checks, by probe name, that fail on a majority of the balancers
  * @param nodes the nodes that run a balancer
  */
 record AgreedState(

@@ -14,6 +14,7 @@ import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.control.Configuration.PoolSettings;
+import carousel.service.maglev.internal.health.Prober;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -45,7 +47,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The number of polls between two retries of a failed data plane. */
-    private static final int POLLS_PER_RETRY = 10;
+    private static final int POLLS_PER_RETRY = 2;
 
     /**
      * How long a state exchange waits for all members. A member on a node of release 0.2.0 may be an ordinary client,
@@ -65,6 +67,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     private final HealthMonitor health;
     private final SlowStartTimers slowStartTimers;
     private final StartupGate startupGate;
+    private final PendingChanges pendingChanges;
     private final LoopTimer proposal;
     private final LoopTimer pollTimer;
     private final LoopTimer stateTimeout;
@@ -75,6 +78,9 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     private SortedMap<String, String> written = new TreeMap<>();
     private String problem = "";
     private int pollCount;
+
+    /** Whether a member of the group runs release 0.2.0. */
+    private boolean hasOldNodes;
 
     /** Used to ignore the group events that are still delivered between {@link #stop} and this node's leave. */
     private boolean isStopped;
@@ -101,7 +107,8 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         this.isQuorate = isQuorate;
         this.ownHashKey = ownHashKey;
         this.installer = installer;
-        health = new HealthMonitor(loop, prober, this::report);
+        health = new HealthMonitor(nodeId, loop, prober, this::report, installer::setFindings);
+        pendingChanges = new PendingChanges(loop);
         slowStartTimers = new SlowStartTimers(loop, this::step);
         startupGate = new StartupGate(nodeId, loop, installer);
         proposal = loop.newTimer(this::propose);
@@ -164,6 +171,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         if (current == null || isStopped) {
             return;
         }
+        hasOldNodes = change.hasOldNodes();
         List<GroupMember> balancers = change.participants().members();
         if (balancers.stream().noneMatch(member -> member.nodeId() == nodeId)) {
             current.left();
@@ -230,16 +238,50 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
             reportProblem(e.reason());
             return;
         }
-        if (isQuorate.getAsBoolean()) {
+        Optional<String> tooNew =
+                hasOldNodes && EarlierRelease.rejectedKey(agreed.keys()).isEmpty()
+                        ? EarlierRelease.rejectedKey(desired)
+                        : Optional.empty();
+        if (tooNew.isPresent()) {
+            reportProblem("A balancer runs release 0.2.0, which would reject " + MapKeys.PREFIX + tooNew.get()
+                    + ". The change will be applied when all balancers are upgraded.");
+        } else if (isQuorate.getAsBoolean()) {
             current.propose(changes);
             problem = "";
             return;
-        }
-        if (!changes.isEmpty()) {
+        } else if (!changes.isEmpty()) {
             reportProblem(
                     "Without quorum, the maglev configuration cannot change. The change will be applied when quorum returns.");
         }
         proposal.start(POLL_INTERVAL_NANOS);
+    }
+
+    /**
+     * Proposes a change of a backend. Unlike a change in cmap, it never waits for quorum, and other keys that are
+     * invalid on this node do not prevent it.
+     *
+     * @return completes with a message for the user when the balancers have agreed
+     * @throws IllegalArgumentException if there is no such backend
+     * @throws IllegalStateException if the configuration cannot change now
+     */
+    CompletableFuture<String> change(BackendChange change) {
+        Agreement current = agreement;
+        if (current == null) {
+            throw new IllegalStateException(MaglevService.NOT_CONFIGURED);
+        }
+        if (!isQuorate.getAsBoolean()) {
+            throw new IllegalStateException("Without quorum, the maglev configuration cannot change.");
+        }
+        if (!current.isSettled() || !current.isConfigurationValid()) {
+            throw new IllegalStateException("The balancers have not agreed on a configuration yet. Try again.");
+        }
+        BackendChange.Plan plan =
+                change.plan(current.configuration(), current.agreed().keys(), hasOldNodes);
+        CompletableFuture<Void> applied = pendingChanges.await(plan.keys(), current.agreed());
+        if (!applied.isDone()) {
+            current.propose(plan.keys());
+        }
+        return applied.thenApply(ignored -> plan.message());
     }
 
     private void reportProblem(String message) {
@@ -274,6 +316,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         health.apply(current.configuration());
         slowStartTimers.apply(now, current.configuration());
         startupGate.apply(now, current.configuration());
+        pendingChanges.agreed(now);
     }
 
     private void report(HealthResults results) {
@@ -288,13 +331,13 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
     }
 
-    /** Retries failed route hooks and data planes, and checks backends that routers have reported unreachable. */
+    /** Runs the periodic reconciliation, and checks backends that routers have reported unreachable. */
     private void poll() {
         pollTimer.start(POLL_INTERVAL_NANOS);
-        installer.announcer().retryFailed();
         if (++pollCount % POLLS_PER_RETRY == 0) {
             installer.retry();
         }
+        installer.requestReconcile();
         installer.readCounters(counters -> loop.tryExecute(() -> health.checkUnreachableBackends(counters)));
     }
 
@@ -335,6 +378,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         health.stop();
         slowStartTimers.stop();
         startupGate.stop();
+        pendingChanges.stop();
         if (session != null) {
             session.close();
         }

@@ -3,6 +3,7 @@ package carousel.service.maglev.internal.control;
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.HashKey;
 import carousel.api.maglev.VirtualAddress;
+import carousel.service.maglev.internal.health.Check;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param tunnels4 the IPv4 tunnel addresses by node id
  * @param tunnels6 the IPv6 tunnel addresses by node id
  * @param tracer a client that receives reports of where its packets go; null for none
+ * @param floating sorted by name
+ * @param hookIntervalMillis how often the hook repeats an announcement; 0 for never
  */
 record Configuration(
         HashKey hashKey,
@@ -31,7 +34,9 @@ record Configuration(
         boolean persistent,
         @Nullable InetSocketAddress tracer,
         List<VirtualAddress> addresses,
-        Map<String, PoolSettings> pools) {
+        Map<String, PoolSettings> pools,
+        List<FloatingSettings> floating,
+        int hookIntervalMillis) {
 
     /**
      * A configured pool.
@@ -40,6 +45,7 @@ record Configuration(
      * @param check null if the backends have no health check
      * @param slowStartMillis how long a new or recovered backend gets less than its full share; 0 disables slow start
      * @param fallback the fallback pool, which gets new flows while no backend of this pool can; null for none
+     * @param snat whether NAT also replaces the client's address with the balancer's
      */
     record PoolSettings(
             String name,
@@ -47,7 +53,8 @@ record Configuration(
             List<BackendSettings> backends,
             @Nullable Check check,
             int slowStartMillis,
-            @Nullable String fallback) {}
+            @Nullable String fallback,
+            boolean snat) {}
 
     /** The administrative state of a backend. */
     enum AdminState {
@@ -56,35 +63,31 @@ record Configuration(
         DISABLED
     }
 
+    /**
+     * A configured backend.
+     *
+     * @param port the port to which NAT translates, or 0 to keep the client's destination port
+     */
     record BackendSettings(
-            String name, InetAddress address, int weight, AdminState adminState, Encapsulation encapsulation) {}
-
-    enum CheckType {
-        /** Succeeds if a TCP connection can be established. */
-        TCP,
-        /** Succeeds if a GET returns a status from 200 to 399. */
-        HTTP,
-        /** Succeeds if a datagram gets a response. */
-        UDP,
-        /** Succeeds if a ping gets a response. */
-        ICMP
-    }
+            String name,
+            InetAddress address,
+            int weight,
+            AdminState adminState,
+            Encapsulation encapsulation,
+            int port) {}
 
     /**
-     * A health check.
-     *
-     * @param port 0 for ICMP
-     * @param path the request path for HTTP
-     * @param rise the number of consecutive successes after which a backend counts as alive
-     * @param fall the number of consecutive failures after which it counts as dead
+     * Returns whether a node forwards packets. It needs a tunnel address, unless the cluster uses no tunnels at all.
      */
-    record Check(
-            String name,
-            CheckType type,
-            int port,
-            String path,
-            int intervalMillis,
-            int timeoutMillis,
-            int rise,
-            int fall) {}
+    boolean isBalancer(int nodeId) {
+        if (!tunnels4.isEmpty() || !tunnels6.isEmpty()) {
+            return tunnels4.containsKey(nodeId) || tunnels6.containsKey(nodeId);
+        }
+        List<BackendSettings> backends = pools.values().stream()
+                .flatMap(pool -> pool.backends().stream())
+                .toList();
+        return !backends.isEmpty()
+                && backends.stream()
+                        .noneMatch(backend -> backend.encapsulation().isTunnel());
+    }
 }

@@ -3,8 +3,11 @@ package carousel.service.maglev.internal.control;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.control.Configuration.BackendSettings;
-import carousel.service.maglev.internal.control.Configuration.Check;
 import carousel.service.maglev.internal.control.Configuration.PoolSettings;
+import carousel.service.maglev.internal.health.Check;
+import carousel.service.maglev.internal.health.CheckResult;
+import carousel.service.maglev.internal.health.Probe;
+import carousel.service.maglev.internal.health.Prober;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -29,9 +32,11 @@ final class HealthMonitor {
      */
     private static final long BATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private final int nodeId;
     private final EventLoop loop;
     private final Prober prober;
     private final Consumer<HealthResults> changed;
+    private final Consumer<Map<String, Finding>> found;
     private final LoopTimer reportTimer;
 
     /** The configuration being monitored; null before the first one. */
@@ -41,10 +46,23 @@ final class HealthMonitor {
     private Map<String, ProbeState> watches = new HashMap<>();
 
     private HealthResults reported = HealthResults.NONE;
+    private Map<String, Finding> findings = Map.of();
     private Map<String, Long> signals = Map.of();
 
-    /** Creates a monitor that calls {@code changed} whenever the results differ from the previous ones. */
-    HealthMonitor(EventLoop loop, Prober prober, Consumer<HealthResults> changed) {
+    /**
+     * Creates a monitor without probes.
+     *
+     * @param changed receives this node's votes on the backends whenever they change
+     * @param found receives the {@link #findings} whenever they change
+     */
+    HealthMonitor(
+            int nodeId,
+            EventLoop loop,
+            Prober prober,
+            Consumer<HealthResults> changed,
+            Consumer<Map<String, Finding>> found) {
+        this.nodeId = nodeId;
+        this.found = found;
         this.loop = loop;
         this.prober = prober;
         this.changed = changed;
@@ -56,6 +74,10 @@ final class HealthMonitor {
         final Probe probe;
         final LoopTimer timer = loop.newTimer(this::check);
         boolean isDead;
+
+        /** The detail of the last result that agreed with {@link #isDead}. */
+        String detail = "";
+
         ProbeStatistics statistics = ProbeStatistics.NONE;
 
         /** The number of consecutive check results that contradict the current health state (alive or dead). */
@@ -72,6 +94,7 @@ final class HealthMonitor {
             this.probe = probe;
             if (before != null) {
                 isDead = before.isDead;
+                detail = before.detail;
                 statistics = before.statistics;
             }
         }
@@ -93,11 +116,12 @@ final class HealthMonitor {
          * Records a health check result. A probe's first result sets its health immediately. Later changes need as many
          * consecutive results as the rise or fall threshold specifies.
          */
-        private void recordResult(boolean isAlive) {
+        private void recordResult(CheckResult result) {
             isPending = false;
             if (!equals(watches.get(probe.name()))) {
                 return; // the probe was removed or replaced
             }
+            boolean isAlive = result.isAlive();
             boolean isFirst = !isKnown();
             statistics = statistics.withResult(isAlive, TimeUnit.NANOSECONDS.toMicros(loop.nanoTime() - startedNanos));
             contraryResults = isAlive == isDead ? contraryResults + 1 : 0;
@@ -106,10 +130,14 @@ final class HealthMonitor {
                 isDead = !isAlive;
                 contraryResults = 0;
                 LOG.info(
-                        "Backend {} was found {} by the health check {}",
+                        "Backend {} was found {} by the health check {}{}",
                         probe.address().getHostAddress(),
                         isAlive ? "alive" : "dead",
-                        check.name());
+                        check.name(),
+                        isAlive ? "" : ": " + result.detail());
+            }
+            if (isAlive != isDead) {
+                detail = result.detail();
             }
             if (!reportTimer.isRunning()) {
                 reportTimer.start(BATCH_DELAY_NANOS);
@@ -117,7 +145,7 @@ final class HealthMonitor {
         }
     }
 
-    /** Monitors exactly the backends of this configuration. */
+    /** Monitors exactly the backends and floating addresses of this configuration. */
     void apply(Configuration configuration) {
         if (configuration.equals(monitored)) {
             return;
@@ -125,18 +153,9 @@ final class HealthMonitor {
         monitored = configuration;
         Map<String, ProbeState> before = watches;
         Map<String, ProbeState> next = new HashMap<>();
-        for (PoolSettings pool : configuration.pools().values()) {
-            Check check = pool.check();
-            if (check == null) {
-                continue;
-            }
-            for (BackendSettings backend : pool.backends()) {
-                Probe probe = new Probe(check, backend.address());
-                next.computeIfAbsent(probe.name(), name -> {
-                    ProbeState known = before.get(name);
-                    return known != null && known.probe.equals(probe) ? known : new ProbeState(probe, known);
-                });
-            }
+        for (Probe probe : Probes.of(configuration, nodeId)) {
+            ProbeState known = before.get(probe.name());
+            next.put(probe.name(), known != null && known.probe.equals(probe) ? known : new ProbeState(probe, known));
         }
         watches = next;
         before.forEach((name, watch) -> {
@@ -182,17 +201,33 @@ final class HealthMonitor {
     private void report() {
         Set<String> dead = new HashSet<>();
         boolean isComplete = true;
+        Map<String, Finding> known = new HashMap<>();
         for (Map.Entry<String, ProbeState> entry : watches.entrySet()) {
-            isComplete &= entry.getValue().isKnown();
-            if (entry.getValue().isDead) {
-                dead.add(entry.getKey());
+            ProbeState watch = entry.getValue();
+            if (watch.isKnown()) {
+                known.put(entry.getKey(), new Finding(!watch.isDead, watch.detail));
+            }
+            if (Probes.isVotedOn(watch.probe)) {
+                isComplete &= watch.isKnown();
+                if (watch.isDead) {
+                    dead.add(entry.getKey());
+                }
             }
         }
-        HealthResults found = new HealthResults(dead, isComplete || reported.isComplete());
-        if (!found.equals(reported)) {
-            reported = found;
-            changed.accept(found);
+        HealthResults votes = new HealthResults(dead, isComplete || reported.isComplete());
+        if (!votes.equals(reported)) {
+            reported = votes;
+            changed.accept(votes);
         }
+        if (!known.equals(findings)) {
+            findings = Map.copyOf(known);
+            found.accept(findings);
+        }
+    }
+
+    /** Returns this node's own results by probe name. A probe that has no result yet is missing. */
+    Map<String, Finding> findings() {
+        return findings;
     }
 
     /** Returns the check statistics by probe name. */

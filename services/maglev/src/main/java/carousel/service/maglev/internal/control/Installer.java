@@ -2,22 +2,16 @@ package carousel.service.maglev.internal.control;
 
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.Pool;
-import carousel.api.maglev.VirtualAddress;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.util.Comparator;
-import java.util.HashSet;
+import carousel.api.maglev.PlaneStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the lookup tables and installs forwarding states in the data planes, off the event loop. If several states
- * queue up, only the newest is installed. Planes are updated in order of ranking, lowest first.
+ * The reconcile loop, which runs off the event loop. A pass builds the forwarding state for the newest agreed state,
+ * lets the data planes compare it with the kernel, decides which addresses this node can forward, and runs the {@link
+ * ReconcileStep}s. Every event only requests another pass, so no repair depends on noticing a particular event.
  */
 public final class Installer {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -34,46 +29,70 @@ public final class Installer {
     /** The time that routers get to withdraw a route before packets for its address are dropped. */
     private static final long WITHDRAWAL_MILLIS = 2000;
 
-    /** The timeout for {@code maglev.hook} to withdraw the routes of the virtual addresses. */
-    private static final long HOOK_TIMEOUT_SECONDS = 10;
+    private static final Problem NOT_PERSISTENT = new Problem(
+            "persistent",
+            "No data plane would forward packets without the node. Set maglev.interfaces to use the plane xdp, or"
+                    + " remove maglev.persistent.");
 
     private record Request(int nodeId, AgreedState agreed, Configuration configuration) {}
 
-    /** A plane's OSGi service ranking and id. Of two planes with equal rankings, the older one ranks higher. */
-    private record Rank(int ranking, long serviceId) {}
+    private record Desired(ForwardingState state, Configuration configuration) {}
 
     private final Executor thread;
     private final RouteAnnouncer announcer;
+    private final Planes planes = new Planes();
+    private final List<ReconcileStep> steps = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Request> next = new AtomicReference<>();
-
-    /** Guarded by itself. Only the installer thread installs states in the planes. */
-    private final TreeMap<Rank, DataPlane> planes =
-            new TreeMap<>(Comparator.comparingInt(Rank::ranking).thenComparingLong(rank -> -rank.serviceId()));
-
-    private final Map<String, String> problems = new ConcurrentSkipListMap<>();
+    private final AtomicBoolean isPassScheduled = new AtomicBoolean();
+    private volatile Map<String, Finding> findings = Map.of();
 
     // Written only by the installer thread.
 
     private @Nullable StateFactory factory;
     private int factoryNode;
-    private volatile @Nullable ForwardingState current;
+    private @Nullable Desired desired;
+    private boolean isStopped;
+    private volatile @Nullable NodeCondition condition;
     private volatile Map<String, PoolReport> pools = Map.of();
 
     /** {@code thread} must run tasks one at a time. The tasks may block. */
     public Installer(Executor thread, RouteAnnouncer announcer) {
         this.thread = thread;
         this.announcer = announcer;
+        steps.add(announcer);
     }
 
     RouteAnnouncer announcer() {
         return announcer;
     }
 
-    /** Schedules the installation of the agreed state. Does not block. */
+    /** Adds a step to every later pass. */
+    public void addStep(ReconcileStep step) {
+        steps.add(step);
+    }
+
+    /** Schedules the installation of the agreed state. If several states queue up, only the newest is installed. */
     void install(int nodeId, AgreedState agreed, Configuration configuration) {
-        if (next.getAndSet(new Request(nodeId, agreed, configuration)) == null) {
-            execute(this::installNext);
+        next.set(new Request(nodeId, agreed, configuration));
+        requestReconcile();
+    }
+
+    /** Replaces this node's own health check results, by probe name. */
+    void setFindings(Map<String, Finding> newFindings) {
+        findings = newFindings;
+        requestReconcile();
+    }
+
+    /** Schedules a pass. It may be called on any thread and does not block. */
+    public void requestReconcile() {
+        if (isPassScheduled.compareAndSet(false, true)) {
+            execute(this::reconcile);
         }
+    }
+
+    /** Makes the next pass repeat the failed installations. They can be expensive, so not every pass does that. */
+    void retry() {
+        execute(planes::retryFailed);
     }
 
     private void execute(Runnable task) {
@@ -84,117 +103,89 @@ public final class Installer {
         }
     }
 
-    private void installNext() {
-        Request request = next.getAndSet(null);
-        if (request == null) {
+    private void reconcile() {
+        isPassScheduled.set(false);
+        Desired now = isStopped ? null : newestDesired();
+        if (now == null) {
             return;
         }
-        if (factory == null || factoryNode != request.nodeId()) {
-            factory = new StateFactory(request.nodeId());
-            factoryNode = request.nodeId();
+        Map<String, PlaneStatus> statuses = planes.reconcile(now.state());
+        Readiness readiness = new Readiness(now.state(), now.configuration(), findings, statuses.values());
+        List<Problem> problems = new ArrayList<>();
+        statuses.forEach((name, status) -> status.problems().forEach(text -> problems.add(new Problem(name, text))));
+        problems.addAll(readiness.problems());
+        if (now.state().settings().persistent() && !now.state().addresses().isEmpty() && !planes.outliveNode()) {
+            problems.add(NOT_PERSISTENT);
         }
-        StateFactory states = factory;
-        ForwardingState state = states.build(request.agreed(), request.configuration());
-        planes().forEach(plane -> install(plane, state));
-        pools = states.reports();
-        current = state;
-        announce(state);
+        steps.forEach(step -> problems.addAll(run(step, readiness)));
+        NodeCondition before = condition;
+        pools = factory == null ? Map.of() : factory.reports();
+        condition = new NodeCondition(readiness, statuses, List.copyOf(problems), announcer.announcements());
+        logChanges(before == null ? List.of() : before.problems(), problems);
+    }
+
+    private @Nullable Desired newestDesired() {
+        Request request = next.getAndSet(null);
+        if (request != null) {
+            if (factory == null || factoryNode != request.nodeId()) {
+                factory = new StateFactory(request.nodeId());
+                factoryNode = request.nodeId();
+            }
+            desired = new Desired(factory.build(request.agreed(), request.configuration()), request.configuration());
+        }
+        return desired;
+    }
+
+    private static List<Problem> run(ReconcileStep step, Readiness readiness) {
+        try {
+            return step.reconcile(readiness);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.debug("A step of the reconcile loop has failed", e);
+            return List.of(new Problem(step.getClass().getSimpleName(), "Failed unexpectedly: " + e));
+        }
+    }
+
+    private static void logChanges(List<Problem> before, List<Problem> now) {
+        now.stream().filter(problem -> !before.contains(problem)).forEach(problem -> LOG.warn("{}", problem));
+        before.stream()
+                .map(Problem::subject)
+                .distinct()
+                .filter(subject ->
+                        now.stream().noneMatch(problem -> problem.subject().equals(subject)))
+                .forEach(subject -> LOG.info("{}: The problem no longer exists.", subject));
     }
 
     /** Returns the planes, lowest ranking first. */
     public List<DataPlane> planes() {
-        synchronized (planes) {
-            return List.copyOf(planes.values());
-        }
-    }
-
-    private void install(DataPlane plane, ForwardingState state) {
-        try {
-            plane.install(state);
-            problems.remove(plane.name());
-        } catch (IOException | RuntimeException | LinkageError e) {
-            String message = String.valueOf(e.getMessage());
-            if (!message.equals(problems.put(plane.name(), message))) {
-                LOG.error("Cannot update the data plane {}: {}", plane.name(), message);
-            }
-        }
-    }
-
-    /** Retries the planes whose last installation failed, because the cause may have been fixed. */
-    void retry() {
-        execute(() -> {
-            ForwardingState state = current;
-            if (state != null && !problems.isEmpty()) {
-                planes().stream()
-                        .filter(plane -> problems.containsKey(plane.name()))
-                        .forEach(plane -> install(plane, state));
-                announce(state);
-            }
-        });
-    }
-
-    /** Announces the addresses whose packets can be forwarded to at least one backend. */
-    private void announce(ForwardingState state) {
-        Set<InetAddress> served = new HashSet<>();
-        if (planes().stream().anyMatch(plane -> !problems.containsKey(plane.name()) && plane.isForwarding())) {
-            for (VirtualAddress address : state.addresses()) {
-                Pool pool = state.pools().get(address.pool());
-                Pool fallback = pool == null || pool.fallback() == null
-                        ? null
-                        : state.pools().get(pool.fallback());
-                if (hasSlots(pool) || hasSlots(fallback)) {
-                    served.add(address.address());
-                }
-            }
-        }
-        announcer.setAddresses(served);
-    }
-
-    private static boolean hasSlots(@Nullable Pool pool) {
-        return pool != null && pool.table().size() > 0;
+        return planes.all();
     }
 
     /** Adds a data plane and installs the current state in it. */
     public void add(DataPlane plane, int ranking, long serviceId) {
-        synchronized (planes) {
-            planes.put(new Rank(ranking, serviceId), plane);
-        }
-        execute(() -> {
-            ForwardingState state = current;
-            if (state != null && planes().contains(plane)) {
-                install(plane, state);
-                announce(state);
-            }
-        });
+        planes.add(plane, ranking, serviceId);
+        requestReconcile();
     }
 
     /** Removes a data plane. The others continue. */
     public void remove(DataPlane plane) {
-        synchronized (planes) {
-            planes.values().removeIf(plane::equals);
-        }
-        execute(() -> {
-            problems.remove(plane.name());
-            ForwardingState state = current;
-            if (state != null) {
-                announce(state);
-            }
-        });
+        planes.remove(plane);
+        requestReconcile();
+    }
+
+    /** Returns the result of the last pass, or null before the first state. */
+    public @Nullable NodeCondition condition() {
+        return condition;
     }
 
     /** Returns the installed state, or null before the first one. */
     public @Nullable ForwardingState current() {
-        return current;
+        NodeCondition last = condition;
+        return last == null ? null : last.readiness().state();
     }
 
     /** Returns a summary of each lookup table of the current state, by pool name. */
     public Map<String, PoolReport> pools() {
         return pools;
-    }
-
-    /** Returns the error of each plane whose last installation failed, by plane name. */
-    public Map<String, String> problems() {
-        return problems;
     }
 
     /** Reads the counters of all planes on the installer thread and passes them to {@code reader}. */
@@ -210,29 +201,29 @@ public final class Installer {
     }
 
     /**
-     * Schedules the shutdown of forwarding: withdraws the routes of the virtual addresses, gives routers time to react,
-     * and then empties the data planes. Does nothing if the planes are configured to outlive the node (persistent).
+     * Schedules the end of the loop. Unless a plane keeps forwarding without the node, the addresses are withdrawn and
+     * routers get time to react. Then the planes stop, unless {@code maglev.persistent} is set.
      */
     public void stop() {
         execute(() -> {
-            ForwardingState state = current;
-            if (state == null || state.settings().persistent()) {
+            isStopped = true;
+            ForwardingState state = current();
+            if (state == null) {
                 return;
             }
+            boolean keepsForwarding = state.settings().persistent() && planes.outliveNode();
+            boolean needsTime = false;
+            for (ReconcileStep step : steps) {
+                needsTime |= step.release(keepsForwarding);
+            }
             try {
-                if (announcer.withdrawAll().get(HOOK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                    TimeUnit.MILLISECONDS.sleep(WITHDRAWAL_MILLIS);
-                }
-            } catch (TimeoutException | ExecutionException e) {
-                LOG.error(
-                        "maglev.hook did not withdraw the routes within {} s, so routers may still send packets to this node.",
-                        HOOK_TIMEOUT_SECONDS);
+                TimeUnit.MILLISECONDS.sleep(needsTime ? WITHDRAWAL_MILLIS : 0);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            ForwardingState empty =
-                    new ForwardingState(state.epoch(), state.settings(), List.of(), state.pools(), state.balancers());
-            planes().forEach(plane -> install(plane, empty));
+            if (!state.settings().persistent()) {
+                planes.stop(state);
+            }
         });
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -28,6 +29,11 @@ final class KeyReader {
     private static final int MAX_ADDRESS_LENGTH = 45;
 
     private static final int MAX_SHOWN_LENGTH = 80;
+    private static final long MAX_NODE_ID = 0xffff_ffffL;
+    private static final Pattern NODE_ID = Pattern.compile("[0-9]{1,10}");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    private static final Pattern INTERFACE = Pattern.compile("[^\\p{Cntrl}/]{1,15}");
+    private static final Pattern SEPARATOR = Pattern.compile("[ ,]+");
 
     private final SortedMap<String, String> values;
     private final Set<String> read = new HashSet<>();
@@ -60,6 +66,25 @@ final class KeyReader {
             throw invalid(key, text, expected);
         }
         return text;
+    }
+
+    /** Returns the items of a value, which spaces or commas separate. */
+    List<String> list(String key, String defaultValue) {
+        return split(text(key, defaultValue));
+    }
+
+    static List<String> split(String text) {
+        return SEPARATOR.splitAsStream(text).filter(item -> !item.isEmpty()).toList();
+    }
+
+    List<String> interfaces(String key) throws InvalidConfigurationException {
+        List<String> names = list(key, "");
+        for (String name : names) {
+            if (!INTERFACE.matcher(name).matches()) {
+                throw invalid(key, name, "names of network interfaces");
+            }
+        }
+        return names;
     }
 
     boolean flag(String key, boolean defaultValue) throws InvalidConfigurationException {
@@ -113,6 +138,27 @@ final class KeyReader {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
+    /** Returns the names of the sections directly under a prefix, sorted, and checks that they are valid names. */
+    Set<String> sections(String prefix) throws InvalidConfigurationException {
+        Set<String> names = new TreeSet<>();
+        for (String suffix : suffixes(prefix)) {
+            String name = suffix.split("\\.", 2)[0];
+            checkName(prefix + name, name);
+            names.add(name);
+        }
+        return names;
+    }
+
+    static void checkName(String key, String name) throws InvalidConfigurationException {
+        if (!NAME.matcher(name).matches()) {
+            throw invalid(key, name, "a name of at most 64 letters, digits, _ and -");
+        }
+    }
+
+    static boolean isNodeId(String text) {
+        return NODE_ID.matcher(text).matches() && Long.parseLong(text) <= MAX_NODE_ID;
+    }
+
     /** Returns all keys that start with the prefix, without that prefix. */
     List<String> suffixes(String prefix) {
         return values.subMap(prefix, prefix + Character.MAX_VALUE).keySet().stream()
@@ -137,8 +183,8 @@ final class KeyReader {
     void checkAllRead() throws InvalidConfigurationException {
         for (String key : values.keySet()) {
             if (!read.contains(key) || !isWellFormed(key)) {
-                throw new InvalidConfigurationException(
-                        "The key " + PREFIX + printable(key) + " is unknown; see docs/maglev.md for the valid keys.");
+                throw new InvalidConfigurationException("The key " + PREFIX + printable(key)
+                        + " is unknown; see docs/maglev-keys.md for the valid keys.");
             }
         }
     }

@@ -8,6 +8,7 @@ import carousel.api.quorum.Quorum;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
+import carousel.service.maglev.internal.health.NetworkProber;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * service has no ring messages of its own, because the balancers communicate through a process group.
  */
 public final class MaglevService extends AbstractClusterService implements LocalService {
+    /** The message for a command on a node without {@code maglev.*} keys. */
+    public static final String NOT_CONFIGURED = "The load balancer is not configured: this node has no maglev.* keys.";
+
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
     private static final int SERVICE_ID = 33;
     private static final int HASH_KEY_BYTES = 16;
@@ -39,6 +43,9 @@ public final class MaglevService extends AbstractClusterService implements Local
     private volatile @Nullable Cpg cpg;
     private volatile @Nullable Quorum quorum;
     private volatile @Nullable ServiceContext context;
+
+    /** The keys of this node's corosync.conf, which are the only source of programs to run. */
+    private volatile Map<String, String> fileKeys = Map.of();
 
     // The following fields are confined to the event loop.
 
@@ -109,7 +116,7 @@ public final class MaglevService extends AbstractClusterService implements Local
             return;
         }
         try {
-            prober = new NetworkProber(node.loop()::tryExecute);
+            prober = new NetworkProber(node.loop()::tryExecute, check -> fileKey(MapKeys.COMMAND_PREFIX + check));
         } catch (IOException e) {
             LOG.error(
                     "The load balancer is disabled, because its health checks cannot start: {}. Restart the node.",
@@ -135,9 +142,14 @@ public final class MaglevService extends AbstractClusterService implements Local
         });
     }
 
-    /** Sets the route hook program. It runs as root, so it comes from corosync.conf, never from cmap or other nodes. */
-    private void useHook(ClusterConfiguration configuration) {
-        installer.announcer().setHook(configuration.keys().getOrDefault(MapKeys.PREFIX + MapKeys.HOOK, ""));
+    /** Sets the programs to run. They run as root, so they come from corosync.conf, never from cmap or other nodes. */
+    private void usePrograms(ClusterConfiguration configuration) {
+        fileKeys = Map.copyOf(configuration.keys());
+        installer.announcer().setHook(fileKey(MapKeys.HOOK));
+    }
+
+    private String fileKey(String key) {
+        return fileKeys.getOrDefault(MapKeys.PREFIX + key, "");
     }
 
     private String newHashKey() {
@@ -167,6 +179,29 @@ public final class MaglevService extends AbstractClusterService implements Local
             result.complete(Report.EMPTY);
         }
         return result.completeOnTimeout(Report.EMPTY, REPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Changes a backend on all balancers. The result is a message for the user. The future fails with an {@link
+     * IllegalArgumentException} if there is no such backend, and with an {@link IllegalStateException} if the balancers
+     * cannot agree now.
+     */
+    public CompletableFuture<String> change(BackendChange change) {
+        CompletableFuture<Balancer> running = new CompletableFuture<>();
+        CompletableFuture<String> result = running.thenCompose(found -> found.change(change));
+        Runnable fail = () -> running.completeExceptionally(new IllegalStateException(NOT_CONFIGURED));
+        Runnable start = () -> {
+            if (balancer == null) {
+                fail.run();
+            } else {
+                running.complete(balancer);
+            }
+        };
+        ServiceContext node = context;
+        if (node == null || !node.loop().tryExecute(start)) {
+            fail.run();
+        }
+        return result;
     }
 
     private Report current() {
@@ -203,14 +238,14 @@ public final class MaglevService extends AbstractClusterService implements Local
     @Override
     public void attach(ServiceContext node) {
         context = node;
-        useHook(node.control().configuration());
+        usePrograms(node.control().configuration());
         Path stateDirectory = node.control().stateDirectory();
         disk.execute(() -> readHashKey(node, stateDirectory));
     }
 
     @Override
     public void configurationChanged(ReloadPlan change) {
-        useHook(change.next());
+        usePrograms(change.next());
     }
 
     @Override

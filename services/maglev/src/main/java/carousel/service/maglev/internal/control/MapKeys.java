@@ -20,6 +20,9 @@ final class MapKeys {
      */
     static final String HOOK = "hook";
 
+    /** The prefix of the keys with the programs of health checks. Like {@link #HOOK}, they are never exchanged. */
+    static final String COMMAND_PREFIX = "command.";
+
     /**
      * Nodes of release 0.2.0 reject a configuration with an unknown key. The key {@code pool.POOL.fallback} is
      * therefore replicated under its deprecated name, {@code pool.POOL.last_resort}.
@@ -35,9 +38,13 @@ final class MapKeys {
         this.map = map;
     }
 
-    /** Returns whether a key from another node is acceptable: it must not be {@link #HOOK}, and must fit into cmap. */
+    private static boolean namesProgram(String key) {
+        return key.equals(HOOK) || key.startsWith(COMMAND_PREFIX);
+    }
+
+    /** Returns whether a key from another node is acceptable: it must not name a program, and must fit into cmap. */
     static boolean isShareable(String key, String value) {
-        return !key.equals(HOOK)
+        return !namesProgram(key)
                 && KeyReader.isWellFormed(key)
                 && value.indexOf('\0') < 0
                 && value.getBytes(StandardCharsets.UTF_8).length <= Icmap.MAX_VALUE_BYTES;
@@ -65,7 +72,7 @@ final class MapKeys {
                 keys.putIfAbsent(name, value);
             }
         });
-        keys.remove(HOOK);
+        keys.keySet().removeIf(MapKeys::namesProgram);
         return keys;
     }
 

@@ -2,8 +2,9 @@ package carousel.service.maglev.internal.control;
 
 import carousel.service.maglev.internal.control.Configuration.AdminState;
 import carousel.service.maglev.internal.control.Configuration.BackendSettings;
-import carousel.service.maglev.internal.control.Configuration.Check;
 import carousel.service.maglev.internal.control.Configuration.PoolSettings;
+import carousel.service.maglev.internal.health.Check;
+import carousel.service.maglev.internal.health.Probe;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -52,6 +53,6 @@ final class SlowStart {
     }
 
     static boolean isDead(@Nullable Check check, BackendSettings backend, Set<String> dead) {
-        return check != null && dead.contains(new Probe(check, backend.address()).name());
+        return check != null && dead.contains(Probe.name(check, backend.address()));
     }
 }

@@ -48,7 +48,7 @@ final class StateFactory {
         this.nodeId = nodeId;
     }
 
-    /** Builds a state. It has no virtual addresses if this node has no tunnel address and so is not a balancer. */
+    /** Builds a state. It has no virtual addresses if this node is not a balancer. */
     ForwardingState build(AgreedState agreed, Configuration configuration) {
         Map<String, Filled> kept = new HashMap<>();
         Map<String, Pool> pools = new HashMap<>();
@@ -71,7 +71,7 @@ final class StateFactory {
                 configuration.interfaces(),
                 configuration.persistent(),
                 configuration.tracer());
-        boolean isBalancer = tunnel4 != null || tunnel6 != null;
+        boolean isBalancer = configuration.isBalancer(nodeId);
         return new ForwardingState(
                 agreed.epoch(), settings, isBalancer ? configuration.addresses() : List.of(), pools, balancers);
     }
@@ -82,7 +82,8 @@ final class StateFactory {
         List<Integer> weights = new ArrayList<>();
         for (BackendSettings backend : plan.backends()) {
             Backend.State state = state(plan, backend, agreed);
-            backends.add(new Backend(backend.name(), backend.address(), backend.encapsulation(), state));
+            backends.add(
+                    new Backend(backend.name(), backend.address(), backend.encapsulation(), state, backend.port()));
             names.add(backend.name());
             int step = agreed.steps().getOrDefault(SlowStart.name(plan, backend), Agreement.STEPS);
             weights.add(state == Backend.State.UP ? backend.weight() * step : 0);

@@ -10,6 +10,7 @@ import carousel.api.maglev.Backend;
 import carousel.itest.doubles.ManualLoop;
 import carousel.service.maglev.internal.control.TestCluster.Node;
 import carousel.service.maglev.internal.packet.Packets;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -283,5 +284,46 @@ class ClusterTest {
         node(3).map.delete("maglev.pool.web.fallback");
         assertFallbackOnAllNodes(null);
         assertNull(node(1).map.get("maglev.pool.web.fallback"));
+    }
+
+    /** One vote of three does not take the backends down, but this node would lose every packet. */
+    @Test
+    void nodeThatReachesNoBackendStopsServing() {
+        cluster.start();
+        node(1).unreachable.addAll(List.of("10.77.0.11", "10.77.0.12"));
+        loop.advanceMillis(6_500);
+        assertEquals(Readiness.Level.READY, node(1).readiness().level());
+        node(1).unreachable.add("10.77.0.13");
+        loop.advanceMillis(6_500);
+        assertEquals(Backend.State.UP, node(1).backend("10.77.0.13"));
+        assertEquals(
+                Readiness.Status.blocked("This node reaches no backend of pool web (10.77.0.11: no response)."
+                        + " Check the network between this node and the backends."),
+                node(1).readiness());
+        assertEquals(Readiness.Level.READY, node(2).readiness().level());
+        node(1).unreachable.remove("10.77.0.12");
+        loop.advanceMillis(6_500);
+        assertEquals(Readiness.Level.READY, node(1).readiness().level());
+    }
+
+    @Test
+    void addressIsPendingUntilFirstCheckPasses() {
+        Node node = cluster.add(1, TestCluster.keys());
+        loop.advanceMillis(50);
+        assertEquals(Readiness.Level.PENDING, node.readiness().level());
+        loop.advanceMillis(100);
+        assertEquals(Readiness.Level.READY, node.readiness().level());
+    }
+
+    @Test
+    void reconcilesEverySecond() {
+        cluster.start();
+        List<Readiness> passes = new ArrayList<>();
+        node(1).installer.addStep(readiness -> {
+            passes.add(readiness);
+            return List.of();
+        });
+        loop.advanceMillis(5_000);
+        assertEquals(5, passes.size());
     }
 }

@@ -34,6 +34,9 @@ public final class FakeGroupNetwork {
     /** The partition of each node. */
     private final Map<Integer, Integer> partitions = new TreeMap<>();
 
+    /** Whether later membership changes report a member of release 0.2.0. */
+    boolean hasOldNodes;
+
     /** Creates an empty group. */
     public FakeGroupNetwork(ManualLoop loop) {
         this.loop = loop;
@@ -127,7 +130,7 @@ public final class FakeGroupNetwork {
                         .map(member -> new Changed(member, joined))
                         .toList());
         if (listener(node) instanceof InternalGroupListener service) {
-            loop.execute(() -> service.groupChanged(new InternalGroupChange(change, change, false)));
+            loop.execute(() -> service.groupChanged(new InternalGroupChange(change, change, hasOldNodes)));
         }
     }
 

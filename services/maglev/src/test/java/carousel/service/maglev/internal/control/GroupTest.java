@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Balancers whose process group has uncommon members. */
 class GroupTest {
@@ -63,6 +65,7 @@ class GroupTest {
         cluster.isQuorate = false; // so that no balancer corrects the keys before the test reads them
         SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
         keys.putAll(Map.of("hook", "/foreign", "no key", "1", "long", "x".repeat(20_000), "mtu", "1400"));
+        keys.put("command.web", "/foreign");
         cluster.network.joinAndRespond(
                 4,
                 message -> BalancerMessages.decode(message)
@@ -72,6 +75,7 @@ class GroupTest {
                         .map(state -> BalancerMessages.encode(new BalancerMessages.State(
                                 state.view(), 0, 99, 0, keys, new TreeMap<>(), HealthResults.NONE))));
         loop.advanceMillis(500);
+        assertNull(cluster.node(2).map.get("maglev.command.web"));
         assertEquals("1400", String.valueOf(cluster.node(2).map.get("maglev.mtu")), "the state was adopted");
         assertEquals("/own", String.valueOf(cluster.node(1).map.get("maglev.hook")));
         assertNull(cluster.node(2).map.get("maglev.hook"));
@@ -125,12 +129,36 @@ class GroupTest {
 
     /** The hook runs as root, and other users may write keys. */
     @Test
-    void doesNotReplicateHook() {
+    void doesNotReplicatePrograms() {
         cluster.start();
         cluster.node(1).set("hook", "true");
+        cluster.node(1).set("command.web", "true");
         loop.advanceMillis(1_000);
         assertEquals("", cluster.node(1).balancer.problem());
         assertNull(cluster.node(2).map.get("maglev.hook"));
+        assertNull(cluster.node(2).map.get("maglev.command.web"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "check.web.via, backend",
+        "check.web.type, https",
+        "pool.web.encap, direct",
+        "floating.web.preempt, yes",
+        "pool.web.backend.10.77.0.11.state, draining"
+    })
+    void changeThatRelease02RejectsWaitsForUpgrade(String key, String value) {
+        cluster.network.hasOldNodes = true;
+        cluster.start();
+        cluster.node(1).set(key, value);
+        loop.advanceMillis(2_000);
+        assertNull(cluster.node(2).map.get("maglev." + key));
+        assertTrue(cluster.node(1).balancer.problem().contains("0.2.0, which would reject maglev." + key + "."));
+        cluster.network.hasOldNodes = false;
+        cluster.kill(3);
+        loop.advanceMillis(2_000);
+        assertEquals(value, String.valueOf(cluster.node(2).map.get("maglev." + key)));
+        assertEquals("", cluster.node(1).balancer.problem());
     }
 
     @Test

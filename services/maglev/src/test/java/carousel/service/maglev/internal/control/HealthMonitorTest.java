@@ -3,6 +3,7 @@ package carousel.service.maglev.internal.control;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.itest.doubles.ManualLoop;
+import carousel.service.maglev.internal.health.CheckResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +19,10 @@ class HealthMonitorTest {
     private static final String FIRST = "web 10.77.0.11";
 
     private final ManualLoop loop = new ManualLoop();
-    private final Queue<Consumer<Boolean>> pending = new ArrayDeque<>();
+    private final Queue<Consumer<CheckResult>> pending = new ArrayDeque<>();
     private final List<HealthResults> reported = new ArrayList<>();
     private final HealthMonitor monitor =
-            new HealthMonitor(loop, (probe, answer) -> pending.add(answer), reported::add);
+            new HealthMonitor(1, loop, (probe, answer) -> pending.add(answer), reported::add, findings -> {});
 
     private static Configuration configuration(String... changes) throws InvalidConfigurationException {
         TreeMap<String, String> keys = new TreeMap<>(Map.of(
@@ -40,7 +41,7 @@ class HealthMonitorTest {
     /** Completes the pending check and advances by one interval. */
     private void completeCheck(boolean isAlive) {
         assertEquals(1, pending.size(), "an address is asked once for all pools");
-        pending.remove().accept(isAlive);
+        pending.remove().accept(isAlive ? CheckResult.PASSED : CheckResult.failed("HTTP status 503"));
         loop.advanceMillis(2000);
     }
 
@@ -85,9 +86,9 @@ class HealthMonitorTest {
     void keepsStateWhenSettingsChange() throws InvalidConfigurationException {
         monitor.apply(configuration());
         completeCheck(false);
-        Consumer<Boolean> late = pending.remove();
+        Consumer<CheckResult> late = pending.remove();
         monitor.apply(configuration("check.web.interval_ms", "1000"));
-        late.accept(true);
+        late.accept(CheckResult.PASSED);
         assertEquals(1, reported.size(), "the old question is void");
         assertEquals(1, pending.size(), "the new backend is checked immediately");
         completeCheck(true);
@@ -110,8 +111,36 @@ class HealthMonitorTest {
     void reportsNothingAfterStop() throws InvalidConfigurationException {
         monitor.apply(configuration());
         monitor.stop();
-        pending.remove().accept(false);
+        pending.remove().accept(CheckResult.failed("no response"));
         assertEquals(List.of(), reported);
         assertEquals(0, loop.runningTimers());
+    }
+
+    @Test
+    void keepsReasonUntilBackendRises() throws InvalidConfigurationException {
+        monitor.apply(configuration());
+        assertEquals(Map.of(), monitor.findings());
+        completeCheck(false);
+        completeCheck(true);
+        assertEquals(Map.of(FIRST, new Finding(false, "HTTP status 503")), monitor.findings());
+        completeCheck(true);
+        completeCheck(true);
+        assertEquals(Map.of(FIRST, new Finding(true, "")), monitor.findings());
+    }
+
+    @Test
+    void doesNotVoteOnCheckOfFloatingAddress() throws InvalidConfigurationException {
+        monitor.apply(configuration(
+                "pool.web.backends",
+                "",
+                "pool.other.backends",
+                "",
+                "floating.a.addr",
+                "192.0.2.7",
+                "floating.a.check",
+                "web"));
+        completeCheck(false);
+        assertEquals(new HealthResults(Set.of(), true), last());
+        assertEquals(Map.of("floating/a/web 127.0.0.1", new Finding(false, "HTTP status 503")), monitor.findings());
     }
 }

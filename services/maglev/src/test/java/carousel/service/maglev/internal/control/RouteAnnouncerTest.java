@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.maglev.PlaneStatus;
 import carousel.itest.doubles.ManualLoop;
+import carousel.service.maglev.internal.control.Readiness.Level;
+import carousel.service.maglev.internal.control.RouteAnnouncer.Announcement;
 import carousel.service.maglev.internal.packet.Packets;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,8 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +50,12 @@ class RouteAnnouncerTest {
         return program.toString();
     }
 
+    private static Map<InetAddress, Level> ready(InetAddress... addresses) {
+        Map<InetAddress, Level> levels = new LinkedHashMap<>();
+        List.of(addresses).forEach(address -> levels.put(address, Level.READY));
+        return levels;
+    }
+
     private List<String> hookCalls() throws IOException {
         List<String> hookCalls = Files.readAllLines(log);
         Files.writeString(log, "");
@@ -52,10 +65,10 @@ class RouteAnnouncerTest {
     @Test
     void announcesAndWithdrawsEachAddressOnce() throws IOException {
         announcer.setHook(program("a", ""));
-        announcer.setAddresses(Set.of(WEB));
-        announcer.setAddresses(Set.of(WEB, SIX));
+        announcer.setAddresses(ready(WEB));
+        announcer.setAddresses(ready(WEB, SIX));
         assertEquals(List.of("a2: announce 192.0.2.10", "a2: announce 2001:db8:f::10"), hookCalls());
-        announcer.setAddresses(Set.of(SIX));
+        announcer.setAddresses(ready(SIX));
         assertEquals(List.of("a2: withdraw 192.0.2.10"), hookCalls());
         assertTrue(announcer.withdrawAll().join());
         assertEquals(List.of("a2: withdraw 2001:db8:f::10"), hookCalls());
@@ -64,7 +77,7 @@ class RouteAnnouncerTest {
 
     @Test
     void movesAnnouncementsToNewHook() throws IOException {
-        announcer.setAddresses(Set.of(WEB));
+        announcer.setAddresses(ready(WEB));
         announcer.setHook(program("a", ""));
         announcer.setHook(program("b", ""));
         announcer.setHook("");
@@ -81,17 +94,17 @@ class RouteAnnouncerTest {
     @Test
     void retriesFailedHook() throws IOException {
         announcer.setHook(program("a", "test -e " + directory.resolve("daemon")));
-        announcer.setAddresses(Set.of(WEB));
-        announcer.retryFailed();
+        announcer.setAddresses(ready(WEB));
+        announcer.setAddresses(ready(WEB));
         assertEquals(List.of("a2: announce 192.0.2.10"), hookCalls(), "not immediately");
-        clock.advanceMillis(10_000);
-        announcer.retryFailed();
+        clock.advanceMillis(2_000);
+        announcer.setAddresses(ready(WEB));
         assertEquals(List.of("a2: announce 192.0.2.10"), hookCalls());
         Files.createFile(directory.resolve("daemon"));
-        clock.advanceMillis(10_000);
-        announcer.retryFailed();
-        clock.advanceMillis(10_000);
-        announcer.retryFailed();
+        clock.advanceMillis(2_000);
+        announcer.setAddresses(ready(WEB));
+        clock.advanceMillis(2_000);
+        announcer.setAddresses(ready(WEB));
         assertEquals(List.of("a2: announce 192.0.2.10"), hookCalls());
     }
 
@@ -99,7 +112,7 @@ class RouteAnnouncerTest {
     void killsHookAfterTimeout() throws IOException {
         RouteAnnouncer withShortTimeout = new RouteAnnouncer(Runnable::run, clock::nanoTime, Duration.ofSeconds(3));
         withShortTimeout.setHook(program("a", "sleep 600 & echo $! >> " + log + "; wait"));
-        withShortTimeout.setAddresses(Set.of(WEB));
+        withShortTimeout.setAddresses(ready(WEB));
         List<String> hookCalls = hookCalls();
         assertEquals("a2: announce 192.0.2.10", hookCalls.get(0));
         long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
@@ -107,7 +120,7 @@ class RouteAnnouncerTest {
             Thread.onSpinWait();
         }
         assertFalse(runs(hookCalls.get(1)), "the hook's child process still runs");
-        assertFalse(withShortTimeout.withdrawAll().join(), "it was never announced");
+        assertEquals(Map.of(WEB, Announcement.UNKNOWN), withShortTimeout.announcements());
     }
 
     /** A zombie process still exists, but has no command line. */
@@ -123,8 +136,63 @@ class RouteAnnouncerTest {
     @Test
     void doesNotPassHookToShell() throws IOException {
         announcer.setHook("touch " + directory.resolve("made") + "; true");
-        announcer.setAddresses(Set.of(WEB));
+        announcer.setAddresses(ready(WEB));
         assertFalse(Files.exists(directory.resolve("made")));
-        assertFalse(announcer.withdrawAll().join());
+        assertEquals(1, announcer.problems().size());
+    }
+
+    /** The failed run may have left a file behind that breaks the routing daemon for all addresses. */
+    @Test
+    void withdrawsAddressWhoseAnnouncementFailed() throws IOException {
+        String hook = program("a", "test $1 = withdraw");
+        announcer.setHook(hook);
+        announcer.setAddresses(ready(WEB));
+        assertEquals(Map.of(WEB, Announcement.UNKNOWN), announcer.announcements());
+        assertTrue(announcer.problems().get(0).message().startsWith('"' + hook + " announce 192.0.2.10\" exited"));
+        announcer.setAddresses(Map.of());
+        assertEquals(List.of("a2: announce 192.0.2.10", "a2: withdraw 192.0.2.10"), hookCalls());
+        assertEquals(List.of(), announcer.problems());
+        assertEquals(Map.of(), announcer.announcements());
+    }
+
+    @Test
+    void announcesAgainAfterFailedWithdrawal() throws IOException {
+        announcer.setHook(program("a", "test $1 = announce"));
+        announcer.setAddresses(ready(WEB));
+        announcer.setAddresses(Map.of(WEB, Level.BLOCKED));
+        announcer.setAddresses(ready(WEB));
+        assertEquals(
+                List.of("a2: announce 192.0.2.10", "a2: withdraw 192.0.2.10", "a2: announce 192.0.2.10"), hookCalls());
+    }
+
+    /** A killed node may have left an announcement behind, which a persistent plane may still need. */
+    @Test
+    void withdrawsAtStartOnlyOnceAddressIsKnownToBeBlocked() throws IOException {
+        announcer.setHook(program("a", ""));
+        announcer.setAddresses(Map.of(WEB, Level.PENDING));
+        assertEquals(List.of(), hookCalls());
+        announcer.setAddresses(Map.of(WEB, Level.BLOCKED));
+        announcer.setAddresses(Map.of(WEB, Level.BLOCKED));
+        assertEquals(List.of("a2: withdraw 192.0.2.10"), hookCalls());
+    }
+
+    /** The routing daemon may have restarted without its state. */
+    @Test
+    void repeatsAnnouncement() throws Exception {
+        SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
+        keys.remove("check.web.port");
+        Configuration configuration = ConfigurationParser.parse(keys);
+        Readiness readiness = new Readiness(
+                new StateFactory(1)
+                        .build(new AgreedState(1, 1, keys, new TreeMap<>(), Set.of(), Set.of(1)), configuration),
+                configuration,
+                Map.of(),
+                List.of(new PlaneStatus(List.of(), Set.of(WEB), Set.of(), List.of(), false)));
+        announcer.setHook(program("a", ""));
+        for (int seconds = 0; seconds < 100; seconds++) {
+            announcer.reconcile(readiness);
+            clock.advanceMillis(1000);
+        }
+        assertEquals(List.of("a2: announce 192.0.2.10", "a2: announce 192.0.2.10"), hookCalls());
     }
 }

@@ -8,6 +8,8 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Pool;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
+import carousel.service.maglev.internal.health.CheckResult;
+import carousel.service.maglev.internal.packet.Packets;
 import carousel.service.maglev.internal.plane.MemoryPlane;
 import java.time.Duration;
 import java.util.HashSet;
@@ -43,8 +45,10 @@ final class TestCluster {
                     () -> isQuorate,
                     () -> "%032x".formatted(id),
                     installer,
-                    (probe, answer) -> loop.execute(() ->
-                            answer.accept(!unreachable.contains(probe.address().getHostAddress()))));
+                    (probe, answer) -> loop.execute(() -> answer.accept(
+                            unreachable.contains(probe.address().getHostAddress())
+                                    ? CheckResult.failed("no response")
+                                    : CheckResult.PASSED)));
         }
 
         void set(String key, String value) {
@@ -53,6 +57,14 @@ final class TestCluster {
 
         ForwardingState state() {
             return Objects.requireNonNull(installer.current());
+        }
+
+        NodeCondition condition() {
+            return Objects.requireNonNull(installer.condition());
+        }
+
+        Readiness.Status readiness() {
+            return condition().readiness().of(Packets.address("192.0.2.10"));
         }
 
         Pool pool() {
