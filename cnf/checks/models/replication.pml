@@ -201,7 +201,7 @@ inline mayTakeOver() {
     od;
     holds = noKnownCommitted;
     for (j : 1 .. maxTerm) { holds = holds || (terms[j].commit >= k && HAS_ENTRY(j, k)) }
-    holds = holds && DEAD(next) != 0 && ME.length < maxEntries &&
+    holds = holds && (next & IDENTITY(n)) && DEAD(next) != 0 && ME.length < maxEntries &&
         (COUNT4(DEAD(next)) < MAJORITY(next) || noMinority) &&
         (!(next & CHANGING) || noStable)
 }
@@ -279,7 +279,7 @@ inline reconfigure(kind) {
     k = next & IDENTITIES_OF(1 << m);
     if
     :: kind == BEGIN_OR_END && m == nodes - 1 -> next = next ^ CHANGING
-    :: kind == VACATE_OR_FILL && !(next & CHANGING) && k && !noVacate -> next = next - k + CHANGING
+    :: kind == VACATE_OR_FILL && k && !(noVacate && (next & CHANGING)) -> next = (next - k) | CHANGING
     :: kind == VACATE_OR_FILL && (next & CHANGING) && (next & SEAT(m)) && (!k || noVacate) ->
         next = next - k + IDENTITY(m) - CHANGING
     :: kind == ADD_OR_REMOVE && (next & CHANGING) && !(next & SEAT(m)) -> next = next + SEAT(m) + IDENTITY(m) - CHANGING
@@ -328,7 +328,10 @@ inline found() {
 
 #define UP_TO_DATE (LOG_RANK(n) >= LOG_RANK(m) || noLogCheck)
 #define WOULD_VOTE(t) (UP_TO_DATE && members[m].term < (t) + noSingleVote)
-#define MAY_CAMPAIGN (ME.length > 0 && ((CONFIG & IDENTITY(n)) || noSeatedCandidate))
+
+/* A voter whose removal is its last entry may campaign too, because it may have the only log that can win. */
+#define HAS_SEAT ((CONFIG | terms[ME.lastTerm].config[ME.length - 1]) & IDENTITY(n))
+#define MAY_CAMPAIGN (ME.length > 0 && (HAS_SEAT || noSeatedCandidate))
 #define FIRST_TERM ((ME.term > members[m].term - noSingleVote -> ME.term : members[m].term - noSingleVote) + 1)
 
 /* An elected candidate wins at once, because waiting changes nothing unless one of these rules is removed. */
