@@ -74,6 +74,8 @@ final class RingMembers implements AutoCloseable {
     /** Describes the last fetched list that lacks this node; null if there is none or the node has a majority. */
     private volatile @Nullable String rejection;
 
+    private volatile boolean hasSeenOtherList;
+
     /** Null until the node runs. Only the worker calls it. */
     private volatile @Nullable ListAgreement agreement;
 
@@ -143,9 +145,12 @@ final class RingMembers implements AutoCloseable {
                 new TreeSet<>(configured.addresses().keySet()));
     }
 
-    /** Returns whether this node knows of no change to the builder's list. */
+    /**
+     * Returns whether this node knows of no list other than the builder's. If it does, a majority of the builder's list
+     * may not be a majority of the cluster.
+     */
     boolean isOriginal() {
-        return list.version() == 0;
+        return list.version() == 0 && !hasSeenOtherList;
     }
 
     /** Returns the addresses of all members by node id. */
@@ -225,6 +230,7 @@ final class RingMembers implements AutoCloseable {
     private void compare(String host, MemberList theirs) {
         MemberList own = list;
         if (own.version() == 0 && theirs.version() == 0 && !theirs.equals(own)) {
+            hasSeenOtherList = true;
             warn(
                     host,
                     host + " was started with the members " + theirs + ", but this node with " + own

@@ -100,6 +100,9 @@ class RingMembersTest {
         String conflict = newcomer.conflict().orElseThrow();
         assertTrue(conflict.contains("3=" + address(3) + "], which do not include this node (4="), conflict);
 
+        assertTrue(members.isOriginal());
+        assertFalse(newcomer.isOriginal());
+
         members.add(4, List.of(address(4))).join();
         assertEquals(Set.of(1, 2, 3, 4), nodelist(one));
         four.awaitMembers(3);
