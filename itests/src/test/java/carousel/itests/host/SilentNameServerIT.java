@@ -1,10 +1,10 @@
 package carousel.itests.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.NamespaceRing;
 import java.io.IOException;
@@ -73,13 +73,10 @@ class SilentNameServerIT {
                                     "nodelist {",
                                     "nodelist {\n node {\n  nodeid: 9\n  name: nine\n  ring0_addr: nine.example\n }\n"));
             long begin = System.nanoTime();
-            Exception refused =
-                    assertThrows(IOException.class, () -> ring.node(2).shell("carousel:reload"));
+            ring.node(2).shell("carousel:reload");
             Duration waited = Duration.ofNanos(System.nanoTime() - begin);
-            assertTrue(
-                    String.valueOf(refused.getMessage())
-                            .contains("'nine.example' is not in /etc/hosts, and no name server responds"),
-                    refused::toString);
+            String warning = "'nine.example' is not in /etc/hosts, and no name server responds";
+            Await.until(warning, NamespaceRing.TIMEOUT, () -> ring.node(2).log().contains(warning));
             assertTrue(silent.output().contains("nine"), "the server was asked");
             assertTrue(waited.compareTo(TOKEN.multipliedBy(3)) > 0, () -> "answered after " + waited);
             assertEquals(before, ringId(), "no token was lost meanwhile");
