@@ -28,8 +28,8 @@ final class SecretFilter {
     private static final int MIN_MASKED_BYTES = 6;
 
     private static final Pattern ENVIRONMENT = Pattern.compile(".*\\.environment\\..*");
-    private static final Pattern COMMAND_LINE =
-            Pattern.compile("sam\\..*\\.(command|arguments|java_options|health)|.*\\.heuristics\\.exec_.*");
+    private static final Pattern COMMAND_LINE = Pattern.compile(
+            "sam\\..*\\.(command|arguments|java_options|health)|maglev\\.command\\..*|.*\\.heuristics\\.exec_.*");
     private static final Pattern SECRET_NAME =
             Pattern.compile(".*(key|pwd|pass|auth|community)|.*(secret|passw|passphrase|credential|webhook)[^.]*");
 

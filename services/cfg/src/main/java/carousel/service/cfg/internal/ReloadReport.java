@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /** Describes the result of a reload. Scripts log this text, so it omits values that may be secret. */
 final class ReloadReport {
     private static final Pattern SECRET_KEY = Pattern.compile(
-            "sam\\..*\\.(environment\\..*|command|arguments|java_options|health)|maglev\\.hash_key|.*\\.heuristics\\.exec_.*");
+            "sam\\..*\\.(environment\\..*|command|arguments|java_options|health)|maglev\\.(hash_key|command\\..*)|.*\\.heuristics\\.exec_.*");
 
     private ReloadReport() {}
 

@@ -19,6 +19,7 @@ class ReloadReportTest {
                 "sam.application.0.environment.PASS",
                 "sam.application.0.command",
                 "maglev.hash_key",
+                "maglev.command.web",
                 "quorum.device.heuristics.exec_bmc"
             })
     void omitsSecretValues(String key) {

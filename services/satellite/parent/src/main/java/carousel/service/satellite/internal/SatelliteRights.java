@@ -37,15 +37,23 @@ final class SatelliteRights {
     /**
      * Prefixes that may hold secrets: crypto keys, their paths, command lines and environments. No grant covers them.
      */
-    private static final List<String> SECRETS =
-            List.of("totem.key", "maglev.hash_key", "satellites.", "sam.", "quorum.device.heuristics.");
+    private static final List<String> SECRETS = List.of(
+            "totem.key", "maglev.hash_key", "maglev.command.", "satellites.", "sam.", "quorum.device.heuristics.");
 
     /**
      * Keys that name or trigger a program, a file or a recovery action. No satellite may write them. They include
      * {@code quorum.device.}, because corosync-qdevice runs the heuristics commands that it finds there.
      */
     private static final List<String> LOCAL_ONLY = List.of(
-            "resources.", "sam.", "maglev.hook", "nozzle.", "quorum.device.", "system.", "satellites.", "totem.key");
+            "resources.",
+            "sam.",
+            "maglev.hook",
+            "maglev.command.",
+            "nozzle.",
+            "quorum.device.",
+            "system.",
+            "satellites.",
+            "totem.key");
 
     private static final List<String> ALL_KEYS = List.of("");
 

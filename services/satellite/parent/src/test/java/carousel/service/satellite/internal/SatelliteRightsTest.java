@@ -195,6 +195,7 @@ class SatelliteRightsTest {
                 "resources.system.memory_used.max",
                 "sam.application.0.command",
                 "maglev.hook",
+                "maglev.command.web",
                 "nozzle.name",
                 "quorum.device.heuristics.exec_check",
                 "system.state_dir",
