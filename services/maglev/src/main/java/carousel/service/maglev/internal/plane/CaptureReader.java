@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads IP packets from a pcap file as {@code tcpdump} writes it. Skips frames of other protocols. */
@@ -17,9 +18,13 @@ final class CaptureReader {
     private static final int ETHERNET = 1;
     private static final int BSD_RAW = 12;
     private static final int RAW = 101;
+    private static final int LINUX_COOKED = 113;
+    private static final int LINUX_COOKED_2 = 276;
     private static final int IPV4 = 228;
     private static final int IPV6 = 229;
     private static final int ETHERNET_BYTES = 14;
+    private static final int COOKED_BYTES = 16;
+    private static final int COOKED_2_BYTES = 20;
     private static final int VLAN_BYTES = 4;
     private static final int TYPE_VLAN = 0x8100;
     private static final int TYPE_IPV4 = 0x0800;
@@ -52,8 +57,10 @@ final class CaptureReader {
         }
         nanosPerUnit = magic == NANOSECONDS ? 1 : NANOS_PER_MICRO;
         link = header.getInt(20) & 0xffff;
-        if (link != ETHERNET && link != RAW && link != BSD_RAW && link != IPV4 && link != IPV6) {
-            throw new IOException("The capture has link type " + link + ", expected Ethernet (1) or IP (101).");
+        if (!Set.of(ETHERNET, LINUX_COOKED, LINUX_COOKED_2, RAW, BSD_RAW, IPV4, IPV6)
+                .contains(link)) {
+            throw new IOException("The capture has link type " + link
+                    + ", expected Ethernet (1), IP (101) or Linux cooked (113 or 276).");
         }
     }
 
@@ -85,18 +92,23 @@ final class CaptureReader {
     }
 
     private @Nullable ByteBuffer withoutLink(ByteBuffer frame) {
-        if (link != ETHERNET) {
+        if (link == LINUX_COOKED_2) {
+            return frame.limit() < COOKED_2_BYTES ? null : payload(frame, 0, COOKED_2_BYTES);
+        }
+        if (link != ETHERNET && link != LINUX_COOKED) {
             return frame;
         }
-        int at = ETHERNET_BYTES;
+        int at = link == ETHERNET ? ETHERNET_BYTES : COOKED_BYTES;
         while (at <= frame.limit() && (frame.getShort(at - 2) & 0xffff) == TYPE_VLAN) {
             at += VLAN_BYTES;
         }
-        if (at > frame.limit()) {
-            return null;
-        }
-        int type = frame.getShort(at - 2) & 0xffff;
-        return type == TYPE_IPV4 || type == TYPE_IPV6 ? frame.position(at).slice() : null;
+        return at > frame.limit() ? null : payload(frame, at - 2, at);
+    }
+
+    /** Returns the frame from {@code start} on if the EtherType at {@code typeAt} is IP, and otherwise null. */
+    private static @Nullable ByteBuffer payload(ByteBuffer frame, int typeAt, int start) {
+        int type = frame.getShort(typeAt) & 0xffff;
+        return type == TYPE_IPV4 || type == TYPE_IPV6 ? frame.position(start).slice() : null;
     }
 
     /** Reads exactly {@code length} bytes. Returns null at the end of the file. */

@@ -16,6 +16,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CapturePlaneTest {
     private final CapturePlane plane = new CapturePlane();
@@ -68,5 +70,20 @@ class CapturePlaneTest {
         IOException failure = assertThrows(
                 IOException.class, () -> plane.run(new ByteArrayInputStream(good), new ByteArrayOutputStream()));
         assertTrue(String.valueOf(failure.getMessage()).contains("tcpdump -r"), failure::toString);
+    }
+
+    /** {@code tcpdump -i any} writes these link types. */
+    @ParameterizedTest
+    @CsvSource({"113, 16, 14", "276, 20, 0"})
+    void readsCookedCaptures(int link, int headerBytes, int typeAt) throws IOException {
+        ByteBuffer packet = Packets.udp("10.9.1.5", 1, States.VIP, 53, 10);
+        int length = headerBytes + packet.capacity();
+        ByteBuffer file = ByteBuffer.allocate(40 + length)
+                .putInt(0, 0xa1b2c3d4)
+                .putInt(20, link)
+                .putInt(32, length);
+        file.putShort(40 + typeAt, (short) 0x0800).put(40 + headerBytes, packet, 0, packet.capacity());
+        CaptureReader reader = new CaptureReader(new ByteArrayInputStream(file.array()));
+        assertEquals(packet, Objects.requireNonNull(reader.next()).bytes());
     }
 }
