@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 
 /** Prepends one backend's tunnel headers to packets. Created once for each backend and set of settings. */
 public final class Encapsulator {
-    /** The space needed before a packet for the longest outer headers, including a fragment header. */
+    /** The space needed before a packet for the longest outer headers. */
     static final int HEADROOM = 64;
 
     /**
@@ -62,10 +62,6 @@ public final class Encapsulator {
 
     int overheadBytes() {
         return overheadBytes;
-    }
-
-    boolean isV6() {
-        return isV6;
     }
 
     private static int innerBytes(Backend.Encapsulation kind) {

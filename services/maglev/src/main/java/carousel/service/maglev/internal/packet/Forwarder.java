@@ -2,16 +2,18 @@ package carousel.service.maglev.internal.packet;
 
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.SharedFlows;
 import carousel.api.maglev.Verdict;
 import carousel.service.maglev.internal.packet.PacketContext.Disposition;
 import carousel.service.maglev.internal.packet.PacketContext.Kind;
 import carousel.service.maglev.internal.packet.counter.CounterRegistry;
+import carousel.service.maglev.internal.packet.selection.BackendPath;
 import carousel.service.maglev.internal.packet.selection.BackendSelector;
-import carousel.service.maglev.internal.packet.selection.FlowTable;
 import carousel.service.maglev.internal.packet.selection.ForwardingTables;
 import carousel.service.maglev.internal.packet.selection.Target;
 import carousel.service.maglev.internal.packet.selection.TargetRegistry;
 import carousel.service.maglev.internal.packet.selection.VirtualService;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,7 +53,7 @@ public final class Forwarder {
 
     /** Creates a forwarder that drops all packets until a state is installed. */
     public Forwarder() {
-        selector = new BackendSelector(targets, new FlowTable(4));
+        selector = new BackendSelector(targets);
         icmp = new IcmpInput(selector, output, responder);
         fragments = new FragmentInput(selector, output, targets);
     }
@@ -66,12 +68,33 @@ public final class Forwarder {
             TargetRegistry.Update update = targets.update(state.settings());
             ForwardingTables next = ForwardingTables.of(state, update, registry);
             update.commit();
+            boolean hasAffinity = state.addresses().stream().anyMatch(address -> address.affinity() != null);
             synchronized (this) {
                 update.publish();
-                selector.reset(state.settings().connections());
+                selector.reset(state.settings().connections(), hasAffinity);
                 tables = next;
             }
         }
+    }
+
+    /** Sets what the host's routing table specifies for the backends, and takes over path MTUs from a sharing plane. */
+    public void setPaths(Map<InetAddress, BackendPath> paths, long nowNanos) {
+        synchronized (controlLock) {
+            synchronized (this) {
+                targets.setPaths(paths);
+                selector.exchangePathMtus(nowNanos);
+            }
+        }
+    }
+
+    /** See {@link carousel.api.maglev.FlowKeeper#share}. */
+    public synchronized void share(SharedFlows other, long nowNanos) {
+        selector.share(other, nowNanos);
+    }
+
+    /** See {@link carousel.api.maglev.FlowKeeper#release}. */
+    public synchronized void release(SharedFlows other, long nowNanos) {
+        selector.release(other, nowNanos);
     }
 
     /**

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class FragmentInput {
     static final int MAX_DATAGRAMS = 4096;
-    static final int MAX_PACKETS = 64;
+
+    /** Enough for the largest datagram at an MTU of 1500, even if another balancer has split each fragment in two. */
+    static final int MAX_PACKETS = 128;
+
     static final int MAX_BYTES = 4 << 20;
 
     private static final long REMEMBER_NANOS = 30_000_000_000L;

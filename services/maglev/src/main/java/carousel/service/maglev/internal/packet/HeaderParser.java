@@ -132,6 +132,7 @@ public final class HeaderParser {
                 if ((offsetAndFlags & 0xfff9) != 0) {
                     packet.isFragment = true;
                     packet.fragmentProtocol = packet.flow.protocol;
+                    packet.fragmentHeader = at;
                     packet.identification = bytes.getInt(at + 4);
                     fragmentOffset = offsetAndFlags >>> 3;
                 }

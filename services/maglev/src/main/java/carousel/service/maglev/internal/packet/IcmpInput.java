@@ -214,7 +214,7 @@ final class IcmpInput {
                 if (isUnreachable) {
                     target.counts.increment(TargetCounter.PASSIVE_SIGNALS);
                 } else if (isTooBig) {
-                    target.pathMtu(Math.max(MIN_MTU, isV6 ? mtu : mtu & 0xffff), packet.nowNanos);
+                    selector.learnPathMtu(target, Math.max(MIN_MTU, isV6 ? mtu : mtu & 0xffff), packet.nowNanos);
                 }
             }
         }

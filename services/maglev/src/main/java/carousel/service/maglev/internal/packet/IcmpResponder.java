@@ -67,8 +67,7 @@ public final class IcmpResponder {
         } else {
             bytes.put(start + 8, (byte) TIME_TO_LIVE);
             bytes.putInt(start + 12, (int) flow.destinationLow).putInt(start + 16, (int) flow.sourceLow);
-            bytes.putShort(start + 10, (short) 0);
-            bytes.putShort(start + 10, Checksum.of(Checksum.add(0, bytes, start, packet.transport)));
+            Checksum.updateHeader(bytes, start);
             bytes.put(packet.transport, (byte) 0);
         }
         putChecksum(bytes, flow.isV6, start, packet.transport, packet.end);

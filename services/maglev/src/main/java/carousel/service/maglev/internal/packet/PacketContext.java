@@ -68,6 +68,9 @@ public final class PacketContext {
 
     int identification;
 
+    /** The offset of the fragment header of an IPv6 fragment. */
+    int fragmentHeader;
+
     /** The GRE recursion control value on arrival; nonzero if another balancer sent the packet here. */
     public int recursion;
 
@@ -78,6 +81,13 @@ public final class PacketContext {
     public @Nullable Target target;
 
     public long hash;
+
+    /** The flow's key in the connection table. */
+    public long flowKey;
+
+    /** The client's key in the affinity table, if the service has affinity. */
+    public long clientKey;
+
     public boolean isKnown;
 
     /** The version of the recent-flow cache when {@link BackendSelector#prepare} looked up the flow. */

@@ -1,25 +1,28 @@
 package carousel.service.maglev.internal.packet;
 
+import carousel.api.maglev.Backend;
 import carousel.api.maglev.DropReason;
 import carousel.service.maglev.internal.packet.PacketContext.Disposition;
 import carousel.service.maglev.internal.packet.ip.Checksum;
-import carousel.service.maglev.internal.packet.ip.Protocol;
+import carousel.service.maglev.internal.packet.ip.PackedAddress;
 import carousel.service.maglev.internal.packet.selection.ForwardingTables;
 import carousel.service.maglev.internal.packet.selection.Target;
 import carousel.service.maglev.internal.packet.selection.VirtualService;
 import java.nio.ByteBuffer;
 
 /**
- * The output stage: encapsulates a packet and sends it to its backend. An oversized packet is fragmented, or the client
- * gets an ICMP error if the packet must not be fragmented.
+ * The output stage: sends a packet to its backend, through a tunnel or directly. An oversized packet is fragmented, or
+ * the client gets an ICMP error if the packet must not be fragmented.
  */
 final class PacketOutput {
-    private static final int V6_FRAGMENT_BYTES = 8;
-    private static final int FRAGMENT_UNIT_MASK = ~7;
-    private static final int MORE_FRAGMENTS = 0x2000;
+    private static final PackedAddress LOOPBACK_V4 = new PackedAddress(false, 0, 0x7f00_0001);
+    private static final PackedAddress LOOPBACK_V6 = new PackedAddress(true, 0, 1);
+
+    /** Replaces the identification 0 in fragments, for which a raw socket would choose a new one in each fragment. */
+    private static final short NONZERO_IDENTIFICATION = (short) 0x8000;
 
     private final IcmpResponder responder;
-    private final byte[] header = new byte[HeaderParser.V6_BYTES];
+    private final Fragmenter fragmenter = new Fragmenter();
     private int identification;
 
     PacketOutput(IcmpResponder responder) {
@@ -32,22 +35,16 @@ final class PacketOutput {
      */
     Disposition send(
             PacketContext packet, Target target, ForwardingTables tables, boolean isRedirect, PacketSender sender) {
-        Encapsulator encapsulation = target.encapsulation;
-        int mtu = target.mtu(tables.settings().mtuBytes(), packet.nowNanos);
-        int outerBytes = packet.length() + encapsulation.overheadBytes();
-        if (outerBytes > mtu && packet.dontFragment) {
-            responder.tooBig(packet, mtu - encapsulation.overheadBytes(), sender);
+        int innerBytes = packet.length();
+        int maxBytes = maxBytes(target, tables, packet.nowNanos);
+        if (innerBytes > maxBytes && !Fragmenter.canSplit(packet, maxBytes)) {
+            responder.tooBig(packet, maxBytes, sender);
             return packet.drop(DropReason.PTB_SENT);
         }
-        int innerBytes = packet.length();
-        if (!packet.dontFragment && !packet.isTrace) {
-            identification = (identification + 1) & 0xffff;
-        }
-        encapsulation.encapsulate(packet, identification, recursion(packet, target, isRedirect));
-        boolean fitsMtu = outerBytes <= mtu || packet.isTrace;
-        boolean isSent = fitsMtu
-                ? sender.send(packet.bytes, packet.start, packet.end)
-                : sendFragments(packet, encapsulation.isV6(), mtu, sender);
+        int recursion = recursion(packet, target, isRedirect);
+        boolean isSent = (innerBytes <= maxBytes || packet.isTrace)
+                ? transmit(packet, target, recursion, sender)
+                : transmitFragments(packet, target, recursion, maxBytes, sender);
         if (!isSent) {
             return packet.drop(DropReason.TX_ERROR);
         }
@@ -55,6 +52,15 @@ final class PacketOutput {
             target.traffic.add(innerBytes);
         }
         return Disposition.FORWARDED;
+    }
+
+    /** Returns the length of the longest client packet that fits the path to a backend. */
+    private static int maxBytes(Target target, ForwardingTables tables, long nowNanos) {
+        if (target.isLocal()) {
+            return Integer.MAX_VALUE;
+        }
+        int overheadBytes = target.encapsulation == null ? 0 : target.encapsulation.overheadBytes();
+        return target.mtu(tables.settings().mtuBytes(), nowNanos) - overheadBytes;
     }
 
     private static int recursion(PacketContext packet, Target target, boolean isRedirect) {
@@ -65,37 +71,52 @@ final class PacketOutput {
         return service != null && service.isFallback(target) ? Encapsulator.FALLBACK : 0;
     }
 
-    /**
-     * Fragments the outer packet in place. Each fragment's header overwrites the end of the previous, already sent
-     * fragment.
-     */
-    private boolean sendFragments(PacketContext packet, boolean isV6, int mtu, PacketSender sender) {
-        ByteBuffer bytes = packet.bytes;
-        int headerBytes = isV6 ? HeaderParser.V6_BYTES : HeaderParser.V4_BYTES;
-        int addedBytes = isV6 ? V6_FRAGMENT_BYTES : 0;
-        int payload = packet.start + headerBytes;
-        int maxPayloadBytes = (mtu - headerBytes - addedBytes) & FRAGMENT_UNIT_MASK;
-        bytes.get(packet.start, header, 0, headerBytes);
-        for (int at = payload; at < packet.end; at += maxPayloadBytes) {
-            int end = Math.min(packet.end, at + maxPayloadBytes);
-            int start = at - headerBytes - addedBytes;
-            bytes.put(start, header, 0, headerBytes);
-            int offset = at - payload;
-            if (isV6) {
-                bytes.putShort(start + 4, (short) (end - at + V6_FRAGMENT_BYTES));
-                bytes.put(start + 6, (byte) Protocol.FRAGMENT);
-                bytes.putInt(at - 8, (header[6] << 24) | offset | (end < packet.end ? 1 : 0));
-                bytes.putInt(at - 4, identification);
-            } else {
-                bytes.putShort(start + 2, (short) (end - start));
-                bytes.putShort(start + 6, (short) ((offset >>> 3) | (end < packet.end ? MORE_FRAGMENTS : 0)));
-                bytes.putShort(start + 10, (short) 0);
-                bytes.putShort(start + 10, Checksum.of(Checksum.add(0, bytes, start, at)));
-            }
-            if (!sender.send(bytes, start, end)) {
+    private boolean transmitFragments(
+            PacketContext packet, Target target, int recursion, int maxBytes, PacketSender sender) {
+        int stepBytes = Fragmenter.stepBytes(packet, maxBytes);
+        for (int at = Fragmenter.payload(packet); at < packet.end; at += stepBytes) {
+            PacketContext fragment = fragmenter.fragment(packet, at, Math.min(packet.end, at + stepBytes));
+            if (!transmit(fragment, target, recursion, sender)) {
                 return false;
             }
         }
         return true;
+    }
+
+    private boolean transmit(PacketContext packet, Target target, int recursion, PacketSender sender) {
+        Encapsulator encapsulation = target.encapsulation;
+        if (encapsulation == null || target.isLocal()) {
+            return transmitDirectly(packet, target, sender);
+        }
+        if (recursion != 0) {
+            packet.dontFragment = true; // a balancer drops outer fragments, so routers must report their MTU instead
+        }
+        if (!packet.dontFragment && !packet.isTrace) {
+            identification = (identification + 1) & 0xffff;
+        }
+        encapsulation.encapsulate(packet, identification, recursion);
+        return sender.send(packet.bytes, packet.start, packet.end);
+    }
+
+    /** Marks the packet and sends it. The kernel has lowered the hop limit when it routed the packet to this plane. */
+    private static boolean transmitDirectly(PacketContext packet, Target target, PacketSender sender) {
+        boolean isV6 = packet.flow.isV6;
+        PackedAddress nextHop = target.address;
+        if (nextHop.isV6() != isV6) {
+            if (!target.isLocal()) {
+                return false;
+            }
+            nextHop = isV6 ? LOOPBACK_V6 : LOOPBACK_V4;
+        }
+        ByteBuffer bytes = packet.bytes;
+        int start = packet.start;
+        bytes.putShort(start, (short) (bytes.getShort(start) | (Backend.DIRECT_MARK << (isV6 ? 4 : 0))));
+        if (!isV6) {
+            if (packet.isFragment && bytes.getShort(start + 4) == 0) {
+                bytes.putShort(start + 4, NONZERO_IDENTIFICATION);
+            }
+            Checksum.updateHeader(bytes, start);
+        }
+        return sender.sendVia(nextHop, bytes, start, packet.end);
     }
 }

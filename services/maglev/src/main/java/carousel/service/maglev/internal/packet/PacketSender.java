@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.packet;
 
+import carousel.service.maglev.internal.packet.ip.PackedAddress;
 import java.nio.ByteBuffer;
 
 /** The output for packets. */
@@ -11,4 +12,12 @@ public interface PacketSender {
      * @return false if the kernel did not accept the packet
      */
     boolean send(ByteBuffer bytes, int start, int end);
+
+    /**
+     * Sends the packet to a neighbour or to this host, whatever its destination address is. An output that has no link
+     * layer sends it like any other packet.
+     */
+    default boolean sendVia(PackedAddress nextHop, ByteBuffer bytes, int start, int end) {
+        return send(bytes, start, end);
+    }
 }

@@ -23,7 +23,7 @@ final class TraceReporter {
     private final ByteBuffer message = ByteBuffer.allocate(MAX_REPORT_BYTES);
     private final RateLimit limit = new RateLimit();
 
-    /** Sends a report, unless the rate limit is reached or there is no tunnel address of the client's family. */
+    /** Sends a report from the tunnel address, or else from the virtual address, unless the rate limit is reached. */
     void report(
             PacketContext packet,
             VirtualService service,
@@ -34,13 +34,12 @@ final class TraceReporter {
         if (client == null || !limit.allows(packet.nowNanos)) {
             return;
         }
-        InetAddress from = client.getAddress() instanceof Inet4Address ? settings.tunnel4() : settings.tunnel6();
-        if (from != null) {
-            String text = service.address().name() + ": to " + target.backend.name() + " of pool " + target.pool
-                    + (packet.isKnown ? ", known flow\n" : ", new flow\n");
-            int end = write(from.getAddress(), client, text.getBytes(StandardCharsets.UTF_8));
-            sender.send(message, 0, end);
-        }
+        InetAddress tunnel = client.getAddress() instanceof Inet4Address ? settings.tunnel4() : settings.tunnel6();
+        InetAddress from = tunnel == null ? service.address().address() : tunnel;
+        String text = service.address().name() + ": to " + target.backend.name() + " of pool " + target.pool
+                + (packet.isKnown ? ", known flow\n" : ", new flow\n");
+        int end = write(from.getAddress(), client, text.getBytes(StandardCharsets.UTF_8));
+        sender.send(message, 0, end);
     }
 
     /** Builds the datagram and returns its length. */

@@ -2,10 +2,13 @@ package carousel.service.maglev.internal.plane;
 
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.DropReason;
+import carousel.api.maglev.FlowKeeper;
 import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.SharedFlows;
 import carousel.api.maglev.Verdict;
 import carousel.service.maglev.internal.packet.Forwarder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A data plane that takes packets from its caller and returns the results. All other data planes must behave like this
  * reference implementation.
  */
-public final class MemoryPlane implements DataPlane {
+public final class MemoryPlane implements DataPlane, FlowKeeper {
     private final Forwarder forwarder = new Forwarder();
     private final LongSupplier nanoTime;
 
@@ -72,5 +75,20 @@ public final class MemoryPlane implements DataPlane {
     @Override
     public Verdict trace(ByteBuffer packet) {
         return forwarder.trace(packet, nanoTime.getAsLong());
+    }
+
+    @Override
+    public void share(SharedFlows flows) {
+        forwarder.share(flows, nanoTime.getAsLong());
+    }
+
+    @Override
+    public void release(SharedFlows flows) {
+        forwarder.release(flows, nanoTime.getAsLong());
+    }
+
+    @Override
+    public boolean isLocal(InetAddress backend) {
+        return false;
     }
 }

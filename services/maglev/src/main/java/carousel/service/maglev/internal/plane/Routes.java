@@ -1,90 +1,135 @@
 package carousel.service.maglev.internal.plane;
 
-import carousel.api.maglev.ForwardingState;
-import carousel.api.process.ChildProcesses;
+import carousel.service.maglev.internal.plane.Netlink.Kind;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.LinkedHashSet;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Routes the virtual addresses and tunnel addresses to a device, using the program {@code ip} from iproute2. */
-final class Routes {
-    private static final long TIMEOUT_SECONDS = 10;
+/** Reads and changes the kernel's routes to single addresses. */
+record Routes(Netlink netlink) {
+    static final int MAIN_TABLE = 254;
 
-    private final String device;
-    private Set<InetAddress> routed = Set.of();
+    /** The interface index of a route that silently drops its packets. */
+    static final int BLACKHOLE = 0;
 
-    Routes(String device) {
-        this.device = device;
-    }
+    // struct rtmsg and its attributes
+    private static final int PREFIX_LENGTH = 1;
+    private static final int PROTOCOL = 5;
+    private static final int SCOPE = 6;
+    private static final int TYPE = 7;
+    private static final int FLAGS = 8;
+    private static final int DESTINATION = 1;
+    private static final int INTERFACE = 4;
+    private static final int GATEWAY = 5;
+    private static final int METRIC = 6;
+    private static final int METRICS = 8;
+    private static final int MULTIPATH = 9;
+    private static final int TABLE = 15;
+    private static final int VIA = 18;
+    private static final int METRICS_MTU = 2;
+    private static final int NEXT_HOP_BYTES = 8;
 
-    /**
-     * Brings the device up and updates its routes to match the state.
-     *
-     * @throws IOException with the output of {@code ip} if it fails
-     */
-    void apply(ForwardingState state) throws IOException {
-        Set<InetAddress> wanted = new LinkedHashSet<>();
-        state.addresses().forEach(address -> wanted.add(address.address()));
-        Stream.of(state.settings().tunnel4(), state.settings().tunnel6())
-                .filter(Objects::nonNull)
-                .forEach(wanted::add);
-        if (wanted.equals(routed)) {
-            return;
-        }
-        StringBuilder commands = new StringBuilder("link set dev " + device + " mtu 65535 up\n");
-        wanted.forEach(address -> commands.append("route replace " + route(address)));
-        routed.stream()
-                .filter(address -> !wanted.contains(address))
-                .forEach(address -> commands.append("route del " + route(address)));
-        run(commands.toString());
-        enableForwarding(wanted);
-        routed = wanted;
-    }
+    private static final int TYPE_UNICAST = 1;
+    private static final int TYPE_BLACKHOLE = 6;
+    private static final int SCOPE_LINK = 253;
+    private static final int MATCHING_ROUTE = 0x2000;
 
-    private String route(InetAddress address) {
-        return address.getHostAddress() + "/" + (address instanceof Inet6Address ? 128 : 32) + " dev " + device + "\n";
-    }
+    /** The protocol of a route that {@code ip route add} creates, which release 0.2.0 used. */
+    private static final int PROTOCOL_BOOT = 3;
 
-    private static void run(String commands) throws IOException {
-        Process process;
+    /** Higher than the default metrics, so that a route to the device takes precedence. */
+    private static final int BLACKHOLE_METRIC = 4096;
+
+    /** A route to one address through the interface with the index {@code link}, or {@link #BLACKHOLE}. */
+    record Route(InetAddress address, int table, int link) {}
+
+    /** A next hop. {@code gateway} is null if the destination is on the interface's network. */
+    record Hop(int link, @Nullable InetAddress gateway) {}
+
+    /** The next hops for a destination, none if it is unreachable or local, and the route's own MTU or 0. */
+    record Lookup(List<Hop> hops, int mtuBytes) {}
+
+    /** Returns the route that the kernel would use for a packet from this host. */
+    Lookup lookup(InetAddress address) throws IOException {
+        NetlinkMessage route;
         try {
-            process = ChildProcesses.builder(List.of("ip", "-batch", "-"))
-                    .redirectErrorStream(true)
-                    .start();
-        } catch (IOException e) {
-            throw new IOException("Cannot run the program ip. Install iproute2.", e);
+            route = netlink.get(to(address).setInt(FLAGS, MATCHING_ROUTE));
+        } catch (Netlink.RejectedException e) {
+            return new Lookup(List.of(), 0);
         }
-        try (OutputStream input = process.getOutputStream()) {
-            input.write(commands.getBytes(StandardCharsets.US_ASCII));
-        }
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        try {
-            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                throw new IOException("Cannot set the routes to the TUN device: "
-                        + output.strip().replace('\n', ' '));
+        List<Hop> hops = new ArrayList<>();
+        ByteBuffer paths = route.attribute(MULTIPATH);
+        if (paths != null) {
+            for (int at = 0; at < paths.limit(); at += NetlinkMessage.aligned(paths.getShort(at))) {
+                ByteBuffer path = paths.slice(at, paths.getShort(at)).order(paths.order());
+                hops.add(hop(
+                        path.getInt(4),
+                        NetlinkMessage.attribute(path, NEXT_HOP_BYTES, GATEWAY),
+                        NetlinkMessage.attribute(path, NEXT_HOP_BYTES, VIA)));
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted while setting routes.", e);
+        } else if (route.byteAt(TYPE) == TYPE_UNICAST) {
+            hops.add(hop(route.number(INTERFACE), route.attribute(GATEWAY), route.attribute(VIA)));
         }
+        ByteBuffer metrics = route.attribute(METRICS);
+        ByteBuffer mtu = metrics == null ? null : NetlinkMessage.attribute(metrics, 0, METRICS_MTU);
+        return new Lookup(hops, mtu == null ? 0 : mtu.getInt(0));
     }
 
-    /** Enables forwarding on this device only. The administrator must enable it on the ingress interfaces. */
-    private void enableForwarding(Set<InetAddress> wanted) throws IOException {
-        Path settings = Path.of("/proc/sys/net");
-        Files.writeString(settings.resolve("ipv4/conf").resolve(device).resolve("forwarding"), "1");
-        if (wanted.stream().anyMatch(Inet6Address.class::isInstance)) {
-            Files.writeString(settings.resolve("ipv6/conf").resolve(device).resolve("forwarding"), "1");
+    /** Creates a hop. {@code via} is a gateway of the other address family, preceded by that family. */
+    private static Hop hop(int link, @Nullable ByteBuffer gateway, @Nullable ByteBuffer via) {
+        return new Hop(link, NetlinkMessage.address(via == null ? gateway : via.position(Short.BYTES)));
+    }
+
+    /** Returns the routes of a table that this class could have added for an interface, or for any if it is 0. */
+    List<Route> list(int table, int link) throws IOException {
+        List<Route> routes = new ArrayList<>();
+        for (int family : new int[] {Netlink.AF_INET, Netlink.AF_INET6}) {
+            NetlinkMessage filter = new NetlinkMessage(Kind.ROUTE, family)
+                    .setByte(PROTOCOL, PROTOCOL_BOOT)
+                    .with(TABLE, table);
+            for (NetlinkMessage route : netlink.dump(filter)) {
+                InetAddress address = NetlinkMessage.address(route.attribute(DESTINATION));
+                int through = route.byteAt(TYPE) == TYPE_BLACKHOLE ? BLACKHOLE : route.number(INTERFACE);
+                if (address != null
+                        && route.byteAt(0) == family
+                        && route.number(TABLE) == table
+                        && route.byteAt(PROTOCOL) == PROTOCOL_BOOT
+                        && route.byteAt(PREFIX_LENGTH) == bits(address)
+                        && (link == 0 || link == through)) {
+                    routes.add(new Route(address, table, through));
+                }
+            }
         }
+        return routes;
+    }
+
+    /** Adds a route, in place of any other to this address with the same metric. */
+    void put(Route route) throws IOException {
+        netlink.replace(message(route));
+    }
+
+    void delete(Route route) throws IOException {
+        netlink.delete(message(route));
+    }
+
+    private static NetlinkMessage message(Route route) {
+        NetlinkMessage message =
+                to(route.address()).setByte(PROTOCOL, PROTOCOL_BOOT).with(TABLE, route.table());
+        return route.link() == BLACKHOLE
+                ? message.setByte(TYPE, TYPE_BLACKHOLE).with(METRIC, BLACKHOLE_METRIC)
+                : message.setByte(TYPE, TYPE_UNICAST).setByte(SCOPE, SCOPE_LINK).with(INTERFACE, route.link());
+    }
+
+    private static NetlinkMessage to(InetAddress address) {
+        return new NetlinkMessage(Kind.ROUTE, Netlink.family(address))
+                .setByte(PREFIX_LENGTH, bits(address))
+                .with(DESTINATION, address.getAddress());
+    }
+
+    static int bits(InetAddress address) {
+        return address.getAddress().length * Byte.SIZE;
     }
 }

@@ -3,6 +3,7 @@ package carousel.service.maglev.internal.plane;
 import carousel.service.maglev.internal.packet.Forwarder;
 import carousel.service.maglev.internal.packet.PacketBatch;
 import carousel.service.maglev.internal.packet.PacketSender;
+import carousel.service.maglev.internal.packet.ip.PackedAddress;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The thread that passes packets between a TUN device and the forwarder. */
-final class TunLoop {
+final class TunLoop implements PacketSender {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
     /** The interval for expiring buffered fragments while no packets arrive. */
@@ -35,7 +36,7 @@ final class TunLoop {
 
     private final long copyAddress = Pointer.nativeValue(Native.getDirectBufferPointer(copy));
 
-    private final PacketSender sender = this::send;
+    private final DirectSockets direct = new DirectSockets();
     private final LongAdder received = new LongAdder();
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder sent = new LongAdder();
@@ -50,9 +51,16 @@ final class TunLoop {
         this.nanoTime = nanoTime;
     }
 
+    DirectSockets direct() {
+        return direct;
+    }
+
+    /** Starts to read the device, unless that has been done before. Until then, the kernel queues the packets. */
     void start() {
-        thread.setDaemon(true);
-        thread.start();
+        if (thread.getState() == Thread.State.NEW) {
+            thread.setDaemon(true);
+            thread.start();
+        }
     }
 
     private void run() {
@@ -62,7 +70,7 @@ final class TunLoop {
                 if (batch.size() > 0) {
                     received.add(batch.size());
                     batches.increment();
-                    forwarder.acceptAll(batch, nanoTime.getAsLong(), sender);
+                    forwarder.acceptAll(batch, nanoTime.getAsLong(), this);
                 }
                 if (isDrained) {
                     device.await(IDLE_MILLIS);
@@ -73,6 +81,7 @@ final class TunLoop {
             LOG.error("The TUN data plane has stopped forwarding: {}", e.getMessage());
         } finally {
             device.close();
+            direct.close();
         }
     }
 
@@ -89,20 +98,33 @@ final class TunLoop {
         return false;
     }
 
-    private boolean send(ByteBuffer bytes, int start, int end) {
-        long from = address;
-        if (!bytes.isDirect()) {
-            copy.put(start, bytes, start, end - start);
-            from = copyAddress;
+    @Override
+    public boolean send(ByteBuffer bytes, int start, int end) {
+        return count(device.write(nativeAddress(bytes, start, end), end - start));
+    }
+
+    @Override
+    public boolean sendVia(PackedAddress nextHop, ByteBuffer bytes, int start, int end) {
+        return count(direct.send(nextHop, nativeAddress(bytes, start, end), end - start));
+    }
+
+    /** Returns the memory address of a packet, after copying it off the heap if necessary. */
+    private long nativeAddress(ByteBuffer bytes, int start, int end) {
+        if (bytes.isDirect()) {
+            return address + start;
         }
-        boolean isSent = device.write(from + start, end - start);
+        copy.put(start, bytes, start, end - start);
+        return copyAddress + start;
+    }
+
+    private boolean count(boolean isSent) {
         (isSent ? sent : unsent).increment();
         return isSent;
     }
 
     /** Returns whether the thread has exited, because of {@link #stop} or because the device was deleted. */
     boolean hasExited() {
-        return !thread.isAlive();
+        return thread.getState() == Thread.State.TERMINATED;
     }
 
     /** Sets whether the TUN device continues to exist after this thread closes it. */
@@ -113,6 +135,7 @@ final class TunLoop {
     /** Stops the thread and blocks until the device is closed. */
     void stop() {
         stopped = true;
+        start(); // the thread closes the device
         device.wake();
         try {
             thread.join();

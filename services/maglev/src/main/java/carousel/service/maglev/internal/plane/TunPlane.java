@@ -1,12 +1,21 @@
 package carousel.service.maglev.internal.plane;
 
 import carousel.api.maglev.DataPlane;
+import carousel.api.maglev.FlowKeeper;
+import carousel.api.maglev.ForwardingSettings;
 import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.PlaneStatus;
+import carousel.api.maglev.SharedFlows;
 import carousel.api.maglev.Verdict;
 import carousel.service.maglev.internal.packet.Forwarder;
+import carousel.service.maglev.internal.packet.selection.BackendPath;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,14 +24,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Forwards the packets that the kernel routes to a TUN device. It works on any Linux and handles every kind of packet.
  */
-public final class TunPlane implements DataPlane, AutoCloseable {
+public final class TunPlane implements DataPlane, FlowKeeper, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
     private final Forwarder forwarder = new Forwarder();
     private final LongSupplier nanoTime;
     private @Nullable TunLoop loop;
-    private @Nullable Routes routes;
     private String device = "";
+
+    /** The state that the forwarder has, or null if the last installation failed. */
+    private @Nullable ForwardingState installed;
+
+    private volatile Map<InetAddress, BackendPath> paths = Map.of();
 
     /** Creates a plane that ages flows by the clock {@code nanoTime}. */
     public TunPlane(LongSupplier nanoTime) {
@@ -36,35 +49,82 @@ public final class TunPlane implements DataPlane, AutoCloseable {
 
     @Override
     public synchronized void install(ForwardingState state) throws IOException {
-        TunLoop running = loop;
-        if (state.addresses().isEmpty()) {
-            if (running != null) {
-                running.persist(false);
-            }
-            close();
+        installed = null;
+        ForwardingSettings settings = state.settings();
+        if (!device.isEmpty() && !device.equals(settings.device())) {
+            remove(device);
+        }
+        if (Service.of(state).isEmpty()) {
+            remove(settings.device());
+            installed = state;
             return;
         }
         try {
             forwarder.install(state);
         } catch (IllegalArgumentException e) {
+            removeDevice();
             throw new IOException(e.getMessage(), e);
         }
-        String wanted = state.settings().device();
-        boolean persistent = state.settings().persistent();
-        Routes currentRoutes = routes;
-        if (running == null || running.hasExited() || currentRoutes == null || !wanted.equals(device)) {
-            close();
-            loop = open(wanted, persistent);
-            currentRoutes = new Routes(wanted);
-            routes = currentRoutes;
-            device = wanted;
-        } else {
-            running.persist(persistent);
+        repair(state, true, change -> {});
+        // After a restart, a pinned XDP program knows the flows. Its plane shares them before the first reconciliation.
+        if (loop != null && (!settings.persistent() || settings.interfaces().isEmpty())) {
+            loop.start();
         }
-        currentRoutes.apply(state);
+        installed = state;
     }
 
-    private TunLoop open(String name, boolean persistent) throws IOException {
+    @Override
+    public synchronized PlaneStatus reconcile(ForwardingState state) {
+        List<String> repairs = new ArrayList<>();
+        try {
+            if (!state.equals(installed)) {
+                install(state);
+            }
+            return loop == null && Service.of(state).isEmpty() ? PlaneStatus.IDLE : repair(state, false, repairs::add);
+        } catch (IOException e) {
+            return PlaneStatus.failed(String.valueOf(e.getMessage()));
+        } finally {
+            if (loop != null) {
+                loop.start();
+            }
+            if (!repairs.isEmpty()) {
+                LOG.warn("The host's network settings had changed. Restored {}.", String.join(", ", repairs));
+            }
+        }
+    }
+
+    /**
+     * Brings the device, the routes and the rest of the host's settings in line with the state.
+     *
+     * @param isNewState whether the kernel may have routes of an earlier state
+     * @param changes receives a description of each thing that had to be set
+     */
+    private PlaneStatus repair(ForwardingState state, boolean isNewState, Consumer<String> changes) throws IOException {
+        loadNativeCalls();
+        String name = state.settings().device();
+        try (Netlink netlink = Netlink.open()) {
+            HostNetwork host = HostNetwork.read(netlink);
+            TunLoop running = loop;
+            if (running == null || running.hasExited() || host.link(name) == null) {
+                running = reopen(name, state.settings().persistent());
+                changes.accept("the device " + name);
+                host = HostNetwork.read(netlink);
+            } else if (isNewState) {
+                running.persist(state.settings().persistent());
+            }
+            HostSetup setup = new HostSetup(netlink, host, state, changes);
+            BackendRoutes routes = new BackendRoutes(netlink, host, state);
+            paths = routes.paths();
+            forwarder.setPaths(paths, nanoTime.getAsLong());
+            PlaneStatus status = setup.apply(routes, running.direct(), isNewState);
+            if (!state.settings().interfaces().isEmpty()) {
+                routes.refreshNeighbours();
+            }
+            return status;
+        }
+    }
+
+    private static void loadNativeCalls() throws IOException {
         try {
             LibC.load();
         } catch (UnsatisfiedLinkError | NoClassDefFoundError e) {
@@ -73,10 +133,47 @@ public final class TunPlane implements DataPlane, AutoCloseable {
                             + "). Check that java.io.tmpdir is writable and not mounted noexec.",
                     e);
         }
+    }
+
+    private TunLoop reopen(String name, boolean persistent) throws IOException {
+        ForwardingState state = installed;
+        removeDevice();
         TunLoop opened = new TunLoop(TunDevice.open(name, persistent, PacketCalls::fastest), forwarder, nanoTime);
-        opened.start();
+        loop = opened;
+        device = name;
+        installed = state;
         LOG.info("Forwarding packets through the TUN device {}", name);
         return opened;
+    }
+
+    /** Removes the device, and what was set up for backends on this host. */
+    private void remove(String name) {
+        removeDevice();
+        paths = Map.of();
+        try {
+            loadNativeCalls();
+            try (Netlink netlink = Netlink.open()) {
+                new LocalBackends(netlink, HostNetwork.read(netlink), name, change -> {}).release();
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot remove the addresses and routing rules of local backends: {}", e.getMessage());
+        }
+    }
+
+    private void removeDevice() {
+        if (loop != null) {
+            try {
+                loop.persist(false);
+            } catch (IOException e) {
+                LOG.debug("The TUN device has been deleted already", e);
+            }
+        }
+        close();
+    }
+
+    @Override
+    public void stop(ForwardingState state) {
+        close();
     }
 
     /** Stops the thread and closes the device. A persistent device remains, with its routes. */
@@ -86,7 +183,7 @@ public final class TunPlane implements DataPlane, AutoCloseable {
             loop.stop();
         }
         loop = null;
-        routes = null;
+        installed = null;
         device = "";
     }
 
@@ -109,5 +206,20 @@ public final class TunPlane implements DataPlane, AutoCloseable {
     @Override
     public Verdict trace(ByteBuffer packet) {
         return forwarder.trace(packet, nanoTime.getAsLong());
+    }
+
+    @Override
+    public void share(SharedFlows flows) {
+        forwarder.share(flows, nanoTime.getAsLong());
+    }
+
+    @Override
+    public void release(SharedFlows flows) {
+        forwarder.release(flows, nanoTime.getAsLong());
+    }
+
+    @Override
+    public boolean isLocal(InetAddress backend) {
+        return paths.getOrDefault(backend, BackendPath.UNKNOWN).isLocal();
     }
 }

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.maglev.Affinity;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.LookupTable;
+import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.Echo;
 import carousel.api.maglev.VirtualAddress.FlowKey;
 import carousel.service.maglev.internal.plane.MemoryPlane;
@@ -183,9 +185,9 @@ class ConnectionTrackingTest {
                 0, plane.flows().values().stream().mapToInt(Integer::intValue).sum());
     }
 
-    /** If only the source is hashed, flows to two services have the same hash. */
+    /** If only the source is hashed, all flows of a client have the same hash, but each has its own entry. */
     @Test
-    void separatesFlowsOfServicesWithEqualHash() throws IOException {
+    void separatesFlowsWithEqualHash() throws IOException {
         states.addresses.clear();
         states.service("a", States.VIP, 6, 80, FlowKey.SOURCE, true, Echo.FORWARD);
         states.service("b", States.VIP, 6, 81, FlowKey.SOURCE, true, Echo.FORWARD);
@@ -193,8 +195,8 @@ class ConnectionTrackingTest {
         backend(Packets.tcp("10.9.1.5", 1, States.VIP, 80, Packets.ACK));
         backend(Packets.tcp("10.9.1.5", 1, States.VIP, 81, Packets.ACK));
         backend(Packets.tcp("10.9.1.5", 2, States.VIP, 80, Packets.ACK));
-        assertEquals(1, count("vip.a.conn_hit"));
-        assertEquals(1, count("vip.a.new_flows"));
+        assertEquals(0, count("vip.a.conn_hit"));
+        assertEquals(2, count("vip.a.new_flows"));
         assertEquals(1, count("vip.b.new_flows"));
     }
 
@@ -213,5 +215,49 @@ class ConnectionTrackingTest {
                         .filter(entry -> entry.getKey().matches("backend\\.all\\..*\\.bytes"))
                         .mapToLong(Map.Entry::getValue)
                         .sum());
+    }
+
+    private void installAffinity(int backend) throws IOException {
+        states.addresses.clear();
+        states.addresses.add(new VirtualAddress(
+                "web",
+                Packets.address(States.VIP),
+                6,
+                80,
+                "all",
+                FlowKey.FIVE_TUPLE,
+                true,
+                true,
+                Echo.FORWARD,
+                new Affinity(300, 24)));
+        plane.install(states.build(new LookupTable(backend)));
+    }
+
+    @Test
+    void affinityLastsUntilTheClientHasBeenIdle() throws IOException {
+        installAffinity(0);
+        backend(web(1, Packets.ACK));
+        installAffinity(1);
+        for (int i = 0; i < 3; i++) {
+            seconds += 300;
+            backend(web(1, Packets.ACK));
+        }
+        seconds += 300;
+        assertEquals("10.77.0.11", backend(Packets.tcp("10.9.1.200", 1, States.VIP, 80, Packets.SYN)));
+        assertEquals("10.77.0.12", backend(Packets.tcp("10.9.0.5", 1, States.VIP, 80, Packets.SYN)), "another prefix");
+        seconds += 301;
+        assertEquals("10.77.0.12", backend(web(2, Packets.SYN)));
+        assertEquals("10.77.0.11", backend(web(1, Packets.ACK)), "the running connection stays");
+        assertEquals("10.77.0.12", backend(web(3, Packets.SYN)), "and does not change the affinity");
+    }
+
+    @Test
+    void affinityLeavesDrainingBackendWithoutMovingConnections() throws IOException {
+        installAffinity(0);
+        backend(web(1, Packets.ACK));
+        states.state("10.77.0.11", Backend.State.DRAINING);
+        installAffinity(1);
+        assertEquals("10.77.0.12", backend(web(2, Packets.SYN)));
+        assertEquals("10.77.0.11", backend(web(1, Packets.ACK)));
     }
 }

@@ -22,6 +22,8 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests fragmented datagrams in any order, with one balancer and with several. */
 class FragmentsTest {
@@ -233,5 +235,47 @@ class FragmentsTest {
                 plane.accept(bare).packets().get(0).getInt(16),
                 plane.accept(atomic).packets().get(0).getInt(16));
         assertEquals(1, count("vip.dns6.conn_hit"));
+    }
+
+    /** The fragments are as long as the path allows, so a tunnel header no longer fits. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void redirectsFragmentsOfFullSize(boolean isV6) throws IOException {
+        states.service("dns6", States.VIP6, 17, 53);
+        states.balancers.add(new Backend("2", Packets.address("10.99.0.2"), Encapsulation.GRE, Backend.State.UP));
+        plane.install(states.build());
+        MemoryPlane owner = new MemoryPlane(() -> nowNanos);
+        states.tunnel = "10.99.0.2";
+        owner.install(states.build());
+
+        ByteBuffer whole = isV6
+                ? Packets.udp("2001:db8::5", 1, States.VIP6, 53, 3000)
+                : Packets.udp("10.9.1.5", 1, States.VIP, 53, 3000);
+        int headerBytes = isV6 ? 48 : 20;
+        int stepBytes = (1500 - headerBytes) & ~7;
+        ByteBuffer payload = ByteBuffer.allocate(3008);
+        int lastFragments = 0;
+        for (int from = 0; from < 3008; from += stepBytes) {
+            ByteBuffer fragment = isV6
+                    ? fragment6(whole, from, from + stepBytes)
+                    : Packets.fragment(whole, 7, from, from + stepBytes);
+            for (ByteBuffer redirected : plane.accept(fragment).packets()) {
+                assertTrue(redirected.capacity() <= 1500);
+                ByteBuffer sent = owner.accept(redirected).packets().get(0);
+                int field = sent.getShort(24 + (isV6 ? 42 : 6));
+                int dataBytes = sent.capacity() - 24 - headerBytes;
+                payload.put(isV6 ? field & ~7 : (field & 0x1fff) * 8, sent, 24 + headerBytes, dataBytes);
+                lastFragments += (field & (isV6 ? 1 : 0x2000)) == 0 ? 1 : 0;
+            }
+        }
+        assertEquals(whole.position(isV6 ? 40 : 20), payload);
+        assertEquals(1, lastFragments);
+    }
+
+    private static ByteBuffer fragment6(ByteBuffer whole, int from, int to) {
+        int end = Math.min(to, whole.capacity() - 40);
+        ByteBuffer data = ByteBuffer.allocate(8 + end - from).put(0, (byte) 17).putInt(4, 7);
+        data.putShort(2, (short) (from | (end == to ? 1 : 0))).put(8, whole, 40 + from, end - from);
+        return Packets.ip("2001:db8::5", States.VIP6, 44, data);
     }
 }

@@ -3,6 +3,7 @@ package carousel.service.maglev.internal.packet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.Backend.Encapsulation;
@@ -16,6 +17,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests ICMP errors about flows, pings, and oversized packets. */
 class IcmpTest {
@@ -112,34 +115,28 @@ class IcmpTest {
         assertEquals(1, plane.accept(six).packets().size());
     }
 
-    /** If the inner packet allows it, the outer packet is fragmented and the backend reassembles it. */
-    @Test
-    void fragmentsOversizedPackets() throws IOException {
-        ByteBuffer packet = Packets.udp("10.9.1.5", 1, States.VIP, 53, 4000);
-        List<ByteBuffer> fragments = plane.accept(packet).packets();
-        assertEquals(3, fragments.size());
-        ByteBuffer whole = ByteBuffer.allocate(4 + packet.capacity());
-        for (ByteBuffer fragment : fragments) {
-            assertEquals(0xffff, Packets.sum(fragment, 0, 20, 0));
-            assertEquals(fragments.get(0).getShort(4), fragment.getShort(4));
-            int place = fragment.getShort(6);
-            assertEquals((place & 0x2000) == 0, fragment.equals(fragments.get(2)));
-            assertEquals(fragment.capacity(), fragment.getShort(2));
-            whole.put((place & 0x1fff) * 8, fragment, 20, fragment.capacity() - 20);
-        }
-        assertEquals(0x0800, whole.getInt(0));
-        assertEquals(packet, whole.position(4));
+    /** If the client's packet allows it, that packet is fragmented and the backend reassembles it. */
+    @ParameterizedTest
+    @CsvSource({"10.77.0.11, GRE, 24", "2001:db8:77::1, IPIP, 40", "10.77.0.11, DIRECT, 0"})
+    void fragmentsOversizedPackets(String backend, Encapsulation kind, int overheadBytes) throws IOException {
         states.backends.clear();
-        plane.install(states.backend("2001:db8:77::1", Encapsulation.IPIP, Backend.State.UP)
-                .build());
-        ByteBuffer six = ByteBuffer.allocate(packet.capacity());
-        for (ByteBuffer fragment : plane.accept(packet).packets()) {
-            assertEquals(44, fragment.get(6));
-            assertEquals(4, fragment.get(40));
-            assertEquals(fragment.capacity() - 40, fragment.getShort(4));
-            six.put(fragment.getShort(42) & ~7, fragment, 48, fragment.capacity() - 48);
+        plane.install(states.backend(backend, kind, Backend.State.UP).build());
+        ByteBuffer packet = Packets.udp("10.9.1.5", 1, States.VIP, 53, 4000);
+        List<ByteBuffer> sent = plane.accept(packet).packets();
+        assertEquals(3, sent.size());
+        ByteBuffer payload = ByteBuffer.allocate(4008);
+        for (ByteBuffer outer : sent) {
+            assertTrue(outer.capacity() <= 1500);
+            ByteBuffer fragment = outer.slice(overheadBytes, outer.capacity() - overheadBytes);
+            assertEquals(0xffff, Packets.sum(fragment, 0, 20, 0));
+            assertEquals(
+                    kind == Encapsulation.DIRECT, fragment.getShort(4) != 0, "a raw socket would replace the id 0");
+            int place = fragment.getShort(6);
+            assertEquals((place & 0x2000) == 0, outer.equals(sent.get(2)));
+            assertEquals(fragment.capacity(), fragment.getShort(2));
+            payload.put((place & 0x1fff) * 8, fragment, 20, fragment.capacity() - 20);
         }
-        assertEquals(packet, six);
+        assertEquals(packet.position(20), payload);
     }
 
     @Test

@@ -33,6 +33,12 @@ public final class Checksum {
         return (short) ~fold(sum);
     }
 
+    /** Recomputes the checksum of the IPv4 header at an offset. */
+    public static void updateHeader(ByteBuffer bytes, int start) {
+        bytes.putShort(start + 10, (short) 0);
+        bytes.putShort(start + 10, of(add(0, bytes, start, start + (bytes.get(start) & 0xf) * Integer.BYTES)));
+    }
+
     /** Returns the sum of the two 32-bit halves. */
     public static long halves(long word) {
         return (word >>> Integer.SIZE) + (word & 0xffff_ffffL);

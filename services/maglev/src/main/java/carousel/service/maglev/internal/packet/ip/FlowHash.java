@@ -29,9 +29,20 @@ public final class FlowHash {
                 yield both(flow, ports | (long) flow.protocol << Integer.SIZE, Integer.BYTES + 1);
             }
             case THREE_TUPLE -> both(flow, flow.protocol, 1);
-            case SOURCE -> source(flow, 0, 0);
-            case SOURCE_PORT -> source(flow, Short.reverseBytes((short) flow.sourcePort) & 0xffffL, Short.BYTES);
+            case SOURCE -> hashSource(flow.isV6, flow.sourceHigh, flow.sourceLow);
+            case SOURCE_PORT ->
+                source(
+                        flow.isV6,
+                        flow.sourceHigh,
+                        flow.sourceLow,
+                        Short.reverseBytes((short) flow.sourcePort) & 0xffffL,
+                        Short.BYTES);
         };
+    }
+
+    /** Hashes an address like the key {@link FlowKey#SOURCE}. */
+    public long hashSource(boolean isV6, long high, long low) {
+        return source(isV6, high, low, 0, 0);
     }
 
     private static FlowKey withoutPorts(FlowKey key) {
@@ -53,15 +64,15 @@ public final class FlowHash {
         return hash(MAX_WORDS);
     }
 
-    private long source(Flow flow, long rest, int restBytes) {
-        if (!flow.isV6) {
-            words[0] = (Integer.reverseBytes((int) flow.sourceLow) & 0xffff_ffffL)
+    private long source(boolean isV6, long high, long low, long rest, int restBytes) {
+        if (!isV6) {
+            words[0] = (Integer.reverseBytes((int) low) & 0xffff_ffffL)
                     | rest << Integer.SIZE
                     | (long) (V4_BYTES + restBytes) << LENGTH_SHIFT;
             return hash(1);
         }
-        words[0] = Long.reverseBytes(flow.sourceHigh);
-        words[1] = Long.reverseBytes(flow.sourceLow);
+        words[0] = Long.reverseBytes(high);
+        words[1] = Long.reverseBytes(low);
         words[2] = rest | (long) (V6_BYTES + restBytes) << LENGTH_SHIFT;
         return hash(3);
     }

@@ -1,14 +1,23 @@
 package carousel.service.maglev.internal.packet.selection;
 
+import carousel.api.maglev.Affinity;
+import carousel.api.maglev.ConnectionHash;
 import carousel.api.maglev.DropReason;
+import carousel.api.maglev.SharedFlows;
+import carousel.api.maglev.SharedFlows.Phase;
 import carousel.service.maglev.internal.packet.Encapsulator;
 import carousel.service.maglev.internal.packet.PacketContext;
 import carousel.service.maglev.internal.packet.counter.ServiceCounter;
 import carousel.service.maglev.internal.packet.counter.TargetCounter;
+import carousel.service.maglev.internal.packet.ip.Flow;
 import carousel.service.maglev.internal.packet.ip.Protocol;
+import carousel.service.maglev.internal.packet.selection.FlowDirectory.Lookup;
 import org.jspecify.annotations.Nullable;
 
-/** Selects backends. A known flow keeps its backend. A new flow is assigned by the lookup table and then recorded. */
+/**
+ * Selects backends. A known flow keeps its backend. A new flow gets its client's backend if the service has affinity,
+ * and otherwise that of the lookup table, and is then recorded.
+ */
 public final class BackendSelector {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final int FIN = 0x01;
@@ -16,9 +25,14 @@ public final class BackendSelector {
     private static final int RST = 0x04;
     private static final int ACK = 0x10;
 
+    /** A client usually has several flows. */
+    private static final int FLOWS_PER_CLIENT = 4;
+
     private final TargetRegistry targets;
     private final RecentFlowCache recent = new RecentFlowCache();
-    private FlowTable connections;
+    private final FlowDirectory connections;
+    private final FlowDirectory clients;
+    private @Nullable SharedFlows shared;
 
     /**
      * Only {@link RecentFlowCache} entries with this version are valid. A packet that hits the cache does not update
@@ -27,36 +41,77 @@ public final class BackendSelector {
      */
     private long cacheVersion;
 
-    private long cacheSecond;
+    /** The time of the last {@link #tick}. */
+    private int seconds;
 
-    /** The number of new flows in {@code countedSecond}. */
+    /** The number of new flows in the current second. */
     private int newFlows;
 
-    private int countedSecond;
-
-    public BackendSelector(TargetRegistry targets, FlowTable connections) {
+    public BackendSelector(TargetRegistry targets) {
         this.targets = targets;
-        this.connections = connections;
+        connections = new FlowDirectory(targets, ConnectionHash.FLOW_BITS);
+        clients = new FlowDirectory(targets, ConnectionHash.CLIENT_BITS);
     }
 
+    /** Returns the flows that are not kept by another plane. */
     public FlowTable connections() {
-        return connections;
+        return connections.own();
     }
 
-    /** Clears the recent-flow cache for a new forwarding state, and resizes the connection table. */
-    public void reset(int capacity) {
+    /** Clears the recent-flow cache for a new forwarding state, and resizes the tables. */
+    public void reset(int capacity, boolean hasAffinity) {
         recent.clear();
-        if (connections.capacity() != capacity) {
-            connections = connections.resized(capacity);
+        connections.resize(capacity, seconds);
+        clients.resize(Math.max(FlowTable.MIN_CAPACITY, hasAffinity ? capacity / FLOWS_PER_CLIENT : 0), seconds);
+    }
+
+    /** Sets the time for the following calls. */
+    public void tick(long nowNanos) {
+        int second = (int) (nowNanos / NANOS_PER_SECOND);
+        if (second != seconds) {
+            seconds = second;
+            newFlows = 0;
+            cacheVersion++;
         }
     }
 
-    /** Invalidates the recent-flow cache once per second. Call before {@link #prepare}. */
-    public void tick(long nowNanos) {
-        long second = nowNanos / NANOS_PER_SECOND;
-        if (second != cacheSecond) {
-            cacheSecond = second;
-            cacheVersion++;
+    /** See {@link carousel.api.maglev.FlowKeeper#share}. */
+    public void share(SharedFlows flows, long nowNanos) {
+        if (shared != null) {
+            release(shared, nowNanos);
+        }
+        tick(nowNanos);
+        cacheVersion++;
+        shared = flows;
+        connections.share(flows.connections(), seconds);
+        clients.share(flows.affinities(), seconds);
+        exchangePathMtus(nowNanos);
+    }
+
+    /** See {@link carousel.api.maglev.FlowKeeper#release}. */
+    public void release(SharedFlows flows, long nowNanos) {
+        if (flows.equals(shared)) {
+            tick(nowNanos);
+            connections.release(seconds);
+            clients.release(seconds);
+            exchangePathMtus(nowNanos);
+            shared = null;
+        }
+    }
+
+    /** Makes the path MTUs that either plane has learned known to both. */
+    public void exchangePathMtus(long nowNanos) {
+        SharedFlows other = shared;
+        if (other != null) {
+            targets.forEach(target -> target.exchangePathMtu(other, nowNanos));
+        }
+    }
+
+    /** Records, in both planes, the path MTU that a router has reported for a backend. */
+    public void learnPathMtu(Target target, int bytes, long nowNanos) {
+        target.setPathMtu(bytes, nowNanos);
+        if (shared != null) {
+            target.exchangePathMtu(shared, nowNanos);
         }
     }
 
@@ -68,24 +123,41 @@ public final class BackendSelector {
 
     /** Works like {@link #select} after {@link #prepare}. Other packets may have been processed in between. */
     public @Nullable DropReason selectPrepared(PacketContext packet, VirtualService service, ForwardingTables tables) {
-        if (packet.isKnown && packet.cacheVersion == cacheVersion) {
-            count(packet, service, ServiceCounter.CONN_HIT);
-            return null;
+        if (packet.isKnown) {
+            if (packet.cacheVersion == cacheVersion) {
+                count(packet, service, ServiceCounter.CONN_HIT);
+                return null;
+            }
+            hash(packet, service, tables); // the cache does not hold the keys
         }
         DropReason reason = selectByHash(packet, service, tables);
-        if (reason == null && packet.isKnown && !packet.isTrace && (packet.tcpFlags & SYN) == 0) {
+        // Another plane changes a shared table without notice, so its entries are not cached.
+        if (reason == null && packet.isKnown && !packet.isTrace && (packet.tcpFlags & SYN) == 0 && shared == null) {
             recent.store(packet, cacheVersion);
         }
         return reason;
     }
 
     private static void hash(PacketContext packet, VirtualService service, ForwardingTables tables) {
-        packet.hash = tables.flowHash().hash(packet.flow, service.address().flowKey());
+        Flow flow = packet.flow;
+        ConnectionHash keys = tables.connectionHash();
+        long destination = keys.ofDestination(
+                flow.isV6, flow.destinationHigh, flow.destinationLow, flow.protocol, flow.destinationPort);
+        packet.flowKey = keys.ofFlow(destination, flow.isV6, flow.sourceHigh, flow.sourceLow, flow.sourcePort);
+        ClientPrefix prefix = service.clientPrefix();
+        if (prefix == null) {
+            packet.hash = tables.flowHash().hash(flow, service.address().flowKey());
+            return;
+        }
+        long high = flow.sourceHigh & prefix.highMask();
+        long low = flow.sourceLow & prefix.lowMask();
+        packet.hash = tables.flowHash().hashSource(flow.isV6, high, low);
+        packet.clientKey = keys.ofClient(prefix.serviceHash(), flow.isV6, high, low);
     }
 
     /**
-     * Looks up the virtual service and the flow hash of an unfragmented packet, and also its backend if the flow is
-     * cached. Stores the results in {@code packet} and modifies nothing else.
+     * Looks up the virtual service and the hashes of an unfragmented packet, or its backend if the flow is cached.
+     * Stores the results in {@code packet} and modifies nothing else.
      */
     public void prepare(PacketContext packet, ForwardingTables tables) {
         packet.cacheVersion = cacheVersion;
@@ -101,39 +173,61 @@ public final class BackendSelector {
 
     /** Prefetches the connection entry of a prepared packet. */
     public void prefetch(PacketContext packet) {
-        VirtualService service = packet.service;
-        if (service != null && !packet.isKnown) {
-            connections.prefetch(packet.hash ^ service.salt());
+        if (packet.service != null && !packet.isKnown) {
+            connections.own().prefetch(packet.flowKey);
         }
     }
 
     private @Nullable DropReason selectByHash(PacketContext packet, VirtualService service, ForwardingTables tables) {
-        int seconds = (int) (packet.nowNanos / NANOS_PER_SECOND);
         boolean isTracked = service.address().connections();
-        if (isTracked && findKnown(packet, service, seconds)) {
-            return null;
-        }
-        Target target = service.pool().select(packet.hash);
+        Target ofClient = ofClient(packet, service);
+        Target target = isTracked ? findKnown(packet, service) : null;
+        packet.isKnown = target != null;
         if (target == null) {
-            return selectFallback(packet, service);
+            target = ofClient != null ? ofClient : service.pool().select(packet.hash);
+            if (target == null) {
+                return selectFallback(packet, service);
+            }
+            if (isTracked && !packet.isTrace && (packet.tcpFlags & RST) == 0) {
+                track(packet, service, target, tables.settings().newFlowsPerSecond());
+            }
         }
         packet.target = target;
-        packet.isKnown = false;
-        if (isTracked && !packet.isTrace && (packet.tcpFlags & RST) == 0) {
-            track(packet, service, target, seconds, tables.settings().newFlowsPerSecond());
+        Affinity affinity = service.address().affinity();
+        // An older flow to another backend does not change the client's affinity.
+        if (affinity != null
+                && !packet.isTrace
+                && target.accepts(true)
+                && (ofClient == null || ofClient.id == target.id)) {
+            clients.put(packet.clientKey, target, Phase.DATAGRAM, affinity.timeoutSeconds(), seconds);
         }
         return null;
+    }
+
+    /** Returns the backend to which the packet's client has affinity, or null. */
+    private @Nullable Target ofClient(PacketContext packet, VirtualService service) {
+        if (service.clientPrefix() == null || clients.find(packet.clientKey, seconds) != Lookup.FOUND) {
+            return null;
+        }
+        return accepting(clients.target, service, true);
+    }
+
+    private static @Nullable Target accepting(@Nullable Target target, VirtualService service, boolean isNew) {
+        return target != null && target.pool.equals(service.pool().name()) && target.accepts(isNew) ? target : null;
     }
 
     /** Selects the backend for an ICMP error about the flow, without recording a connection. */
     public @Nullable DropReason selectForError(PacketContext packet, VirtualService service, ForwardingTables tables) {
         packet.tcpFlags = 0;
         hash(packet, service, tables);
-        int entry = connections.find(packet.hash ^ service.salt());
-        int seconds = (int) (packet.nowNanos / NANOS_PER_SECOND);
-        Target known = entry == FlowTable.NONE || connections.isExpired(entry, seconds) ? null : target(entry, service);
-        packet.isKnown = known != null && known.accepts(false);
-        packet.target = packet.isKnown ? known : service.pool().select(packet.hash);
+        Target target = connections.find(packet.flowKey, seconds) == Lookup.FOUND
+                ? accepting(connections.target, service, false)
+                : null;
+        packet.isKnown = target != null;
+        if (target == null) {
+            target = ofClient(packet, service);
+        }
+        packet.target = target != null ? target : service.pool().select(packet.hash);
         return packet.target == null ? selectFallback(packet, service) : null;
     }
 
@@ -156,40 +250,31 @@ public final class BackendSelector {
         return null;
     }
 
-    private @Nullable Target target(int entry, VirtualService service) {
-        Target target = targets.get(connections.target(entry), connections.generation(entry));
-        return target != null && target.pool.equals(service.pool().name()) ? target : null;
-    }
-
     /**
-     * Looks up the flow in the connection table. A SYN packet matches only an entry that is still in the SYN state,
+     * Returns the backend of a known flow, or null. A SYN packet matches only an entry that is still in the SYN phase,
      * because it is then a retransmission. Any other SYN starts a new flow that reuses the ports of an old one.
      */
-    private boolean findKnown(PacketContext packet, VirtualService service, int seconds) {
+    private @Nullable Target findKnown(PacketContext packet, VirtualService service) {
         boolean isNew = (packet.tcpFlags & (SYN | ACK)) == SYN;
-        int entry = connections.find(packet.hash ^ service.salt());
-        if (entry != FlowTable.NONE && (!isNew || connections.state(entry) == FlowTable.SYN)) {
-            if (connections.isExpired(entry, seconds)) {
+        Lookup lookup = connections.find(packet.flowKey, seconds);
+        if (lookup != Lookup.MISSING && (!isNew || connections.phase == Phase.SYN)) {
+            Target target = accepting(connections.target, service, isNew);
+            if (lookup == Lookup.EXPIRED) {
                 count(packet, service, ServiceCounter.CONN_EXPIRED);
-            } else {
-                Target target = target(entry, service);
-                if (target != null && target.accepts(isNew)) {
-                    packet.target = target;
-                    packet.isKnown = true;
-                    if (!packet.isTrace) {
-                        service.counts().increment(ServiceCounter.CONN_HIT);
-                        connections.refresh(
-                                entry, seconds, nextState(connections.state(entry), packet.tcpFlags, isNew));
-                    }
-                    return true;
+            } else if (target != null) {
+                if (!packet.isTrace) {
+                    service.counts().increment(ServiceCounter.CONN_HIT);
+                    Phase next = nextPhase(connections.phase, packet.tcpFlags, isNew);
+                    connections.put(packet.flowKey, target, next, next.lifetimeSeconds(), seconds);
                 }
+                return target;
             }
         }
-        if (entry != FlowTable.NONE) {
+        if (lookup != Lookup.MISSING) {
             cacheVersion++;
         }
         count(packet, service, ServiceCounter.CONN_MISS);
-        return false;
+        return null;
     }
 
     private static void count(PacketContext packet, VirtualService service, ServiceCounter what) {
@@ -198,28 +283,23 @@ public final class BackendSelector {
         }
     }
 
-    private static int nextState(int state, int tcpFlags, boolean isNew) {
-        if (state == FlowTable.DATAGRAM) {
-            return state;
+    private static Phase nextPhase(Phase phase, int tcpFlags, boolean isNew) {
+        if (phase == Phase.DATAGRAM) {
+            return phase;
         }
         if ((tcpFlags & (FIN | RST)) != 0) {
-            return FlowTable.CLOSING;
+            return Phase.CLOSING;
         }
-        return state == FlowTable.SYN && !isNew ? FlowTable.OPEN : state;
+        return phase == Phase.SYN && !isNew ? Phase.OPEN : phase;
     }
 
-    private void track(
-            PacketContext packet, VirtualService service, Target target, int seconds, int newFlowsPerSecond) {
-        if (countedSecond != seconds) {
-            countedSecond = seconds;
-            newFlows = 0;
-        }
+    private void track(PacketContext packet, VirtualService service, Target target, int newFlowsPerSecond) {
         if (++newFlows > newFlowsPerSecond) {
             service.counts().increment(ServiceCounter.FLOOD_BYPASS);
             return;
         }
-        int state = packet.flow.protocol == Protocol.TCP ? firstState(packet.tcpFlags) : FlowTable.DATAGRAM;
-        if (connections.put(packet.hash ^ service.salt(), seconds, target.id, target.generation, state)) {
+        Phase phase = packet.flow.protocol == Protocol.TCP ? firstPhase(packet.tcpFlags) : Phase.DATAGRAM;
+        if (connections.put(packet.flowKey, target, phase, phase.lifetimeSeconds(), seconds)) {
             service.counts().increment(ServiceCounter.NEW_FLOWS);
             target.counts.increment(TargetCounter.NEW_FLOWS);
         } else {
@@ -227,10 +307,10 @@ public final class BackendSelector {
         }
     }
 
-    private static int firstState(int tcpFlags) {
+    private static Phase firstPhase(int tcpFlags) {
         if ((tcpFlags & FIN) != 0) {
-            return FlowTable.CLOSING;
+            return Phase.CLOSING;
         }
-        return (tcpFlags & (SYN | ACK)) == SYN ? FlowTable.SYN : FlowTable.OPEN;
+        return (tcpFlags & (SYN | ACK)) == SYN ? Phase.SYN : Phase.OPEN;
     }
 }

@@ -1,58 +1,80 @@
 package carousel.service.maglev.internal.packet.selection;
 
+import carousel.api.maglev.Affinity;
+import carousel.api.maglev.SharedFlows.Phase;
+
 /**
- * The connection table, which maps a flow's hash to its backend. An entry has 16 bytes, and a bucket has four entries.
+ * A table that maps the keys of flows or clients to backends. An entry has 16 bytes, and a bucket has four entries.
  * Entries are evicted only by age, so a flood of new flows cannot displace established ones.
  */
+@SuppressWarnings("EnumOrdinal") // The ordinal of a phase is stored only in memory.
 public final class FlowTable {
     static final int NONE = -1;
-
-    // States of a flow.
-
-    static final int SYN = 1;
-    static final int OPEN = 2;
-    static final int CLOSING = 3;
-    static final int DATAGRAM = 4;
 
     /** The number of backend ids that an entry can represent. */
     static final int MAX_TARGETS = 1 << 24;
 
+    static final int MIN_CAPACITY = 4;
+
     private static final int WAYS = 4;
     private static final int LONGS = 2;
-    private static final int BUCKET_SHIFT = 20;
-    private static final int SEEN_SHIFT = 40;
-    private static final int SEEN_MASK = 0xff_ffff;
+
+    /** Buckets are selected by the highest bits of a key, because another plane's table may not keep the middle ones. */
+    private static final int BUCKET_SHIFT = 40;
+
+    private static final int EXPIRY_SHIFT = 40;
+    private static final int EXPIRY_MASK = 0xff_ffff;
     private static final int TARGET_SHIFT = 16;
-    private static final int[] LIFETIME_SECONDS = {0, 60, 900, 10, 60};
+    private static final Phase[] PHASES = Phase.values();
+
+    /** An expiry time that is further ahead than this has passed and wrapped around. */
+    private static final int MAX_REMAINING_SECONDS = 2 * Affinity.MAX_TIMEOUT_SECONDS;
 
     /**
-     * The entries, as two longs each. The first is the flow's hash. The second holds, from the highest bits down: the
-     * last-seen time in seconds (24 bits), the backend's id (24), that id's generation (8), and the flow's state (8; 0
-     * in a free entry).
+     * The entries, as two longs each. The first is the key. The second holds, from the highest bits down: the expiry
+     * time in seconds (24 bits), the backend's id (24), that id's generation (8), and the flow's phase plus one (8; 0 in
+     * a free entry).
      */
     private final long[] entries;
 
     private final int bucketMask;
+    private final long keyBits;
 
     /** Never read. It keeps the compiler from optimising {@link #prefetch} away. */
     @SuppressWarnings("UnusedVariable")
     private long prefetchSink;
 
-    /** Creates a table. The capacity must be a power of two and at least 4. */
-    public FlowTable(int capacity) {
+    /**
+     * Creates a table.
+     *
+     * @param capacity a power of two, at least {@link #MIN_CAPACITY}
+     * @param keyBits the bits in which two keys must agree to be equal
+     */
+    FlowTable(int capacity, long keyBits) {
         entries = new long[capacity * LONGS];
         bucketMask = capacity / WAYS - 1;
+        this.keyBits = keyBits;
     }
 
     public int capacity() {
         return entries.length / LONGS;
     }
 
-    /** Returns the index of the flow's entry, or {@link #NONE}. The entry may have expired. */
-    int find(long hash) {
-        int first = bucket(hash);
+    /** Returns the index of the key's entry, or {@link #NONE}. The entry may have expired. */
+    int find(long key) {
+        int first = bucket(key);
         for (int at = first; at < first + WAYS * LONGS; at += LONGS) {
-            if (entries[at] == hash && entries[at + 1] != 0) {
+            if (((entries[at] ^ key) & keyBits) == 0 && entries[at + 1] != 0) {
+                return at;
+            }
+        }
+        return NONE;
+    }
+
+    /** Returns the index of the first live entry after this one, or {@link #NONE}. Pass {@link #NONE} to begin. */
+    int next(int entry, int nowSeconds) {
+        for (int at = entry == NONE ? 0 : entry + LONGS; at < entries.length; at += LONGS) {
+            if (isLive(at, nowSeconds)) {
                 return at;
             }
         }
@@ -60,20 +82,24 @@ public final class FlowTable {
     }
 
     /**
-     * Prefetches a flow's bucket by reading both ends, which may be in different cache lines. Java has no prefetch
+     * Prefetches a key's bucket by reading both ends, which may be in different cache lines. Java has no prefetch
      * instruction.
      */
-    void prefetch(long hash) {
-        int first = bucket(hash);
+    void prefetch(long key) {
+        int first = bucket(key);
         prefetchSink ^= entries[first] ^ entries[first + WAYS * LONGS - 1];
     }
 
-    private int bucket(long hash) {
-        return ((int) (hash >>> BUCKET_SHIFT) & bucketMask) * WAYS * LONGS;
+    private int bucket(long key) {
+        return ((int) (key >>> BUCKET_SHIFT) & bucketMask) * WAYS * LONGS;
     }
 
-    int state(int entry) {
-        return (int) entries[entry + 1] & 0xff;
+    long key(int entry) {
+        return entries[entry];
+    }
+
+    Phase phase(int entry) {
+        return PHASES[((int) entries[entry + 1] & 0xff) - 1];
     }
 
     int generation(int entry) {
@@ -84,63 +110,55 @@ public final class FlowTable {
         return (int) (entries[entry + 1] >>> TARGET_SHIFT) & (MAX_TARGETS - 1);
     }
 
-    boolean isExpired(int entry, int nowSeconds) {
-        return isExpired(entries[entry + 1], nowSeconds);
+    int remainingSeconds(int entry, int nowSeconds) {
+        return ((int) (entries[entry + 1] >>> EXPIRY_SHIFT) - nowSeconds) & EXPIRY_MASK;
     }
 
-    private static boolean isExpired(long value, int nowSeconds) {
-        int age = (nowSeconds - (int) (value >>> SEEN_SHIFT)) & SEEN_MASK;
-        return age > LIFETIME_SECONDS[(int) value & 0xff];
+    boolean isLive(int entry, int nowSeconds) {
+        return entries[entry + 1] != 0 && remainingSeconds(entry, nowSeconds) <= MAX_REMAINING_SECONDS;
     }
 
-    /** Updates an entry's last-seen time and state. */
-    void refresh(int entry, int nowSeconds, int state) {
-        long value = value(nowSeconds, target(entry), generation(entry), state);
-        if (entries[entry + 1] != value) {
-            entries[entry + 1] = value;
-        }
-    }
-
-    /** Inserts or replaces a flow's entry. Returns false if its bucket is full. */
-    boolean put(long hash, int nowSeconds, int target, int generation, int state) {
-        int index = find(hash);
+    /** Inserts or replaces an entry. Returns false if its bucket is full. */
+    boolean put(long key, Target target, Phase phase, int lifetimeSeconds, int nowSeconds) {
+        int index = find(key);
         if (index == NONE) {
-            index = free(hash, nowSeconds);
+            index = free(key, nowSeconds);
         }
         if (index == NONE) {
             return false;
         }
-        entries[index] = hash;
-        entries[index + 1] = value(nowSeconds, target, generation, state);
+        long value = ((long) (nowSeconds + lifetimeSeconds) << EXPIRY_SHIFT)
+                | ((long) target.id << TARGET_SHIFT)
+                | ((long) target.generation << Byte.SIZE)
+                | (phase.ordinal() + 1);
+        if (entries[index] != key || entries[index + 1] != value) { // most packets need no write
+            entries[index] = key;
+            entries[index + 1] = value;
+        }
         return true;
     }
 
-    private int free(long hash, int nowSeconds) {
-        int first = bucket(hash);
+    void remove(int entry) {
+        entries[entry + 1] = 0;
+    }
+
+    private int free(long key, int nowSeconds) {
+        int first = bucket(key);
         for (int at = first; at < first + WAYS * LONGS; at += LONGS) {
-            if (entries[at + 1] == 0 || isExpired(entries[at + 1], nowSeconds)) {
+            if (!isLive(at, nowSeconds)) {
                 return at;
             }
         }
         return NONE;
     }
 
-    private static long value(int nowSeconds, int target, int generation, int state) {
-        return ((nowSeconds & (long) SEEN_MASK) << SEEN_SHIFT)
-                | ((long) target << TARGET_SHIFT)
-                | ((long) generation << Byte.SIZE)
-                | state;
-    }
-
-    /** Returns a table of another size with as many of these flows as fit. */
-    FlowTable resized(int capacity) {
-        FlowTable other = new FlowTable(capacity);
-        for (int at = 0; at < entries.length; at += LONGS) {
-            if (entries[at + 1] != 0) {
-                int index = other.free(entries[at], (int) (entries[at + 1] >>> SEEN_SHIFT));
-                if (index != NONE) {
-                    System.arraycopy(entries, at, other.entries, index, LONGS);
-                }
+    /** Returns a table of another size with as many of these entries as fit. */
+    FlowTable resized(int capacity, int nowSeconds) {
+        FlowTable other = new FlowTable(capacity, keyBits);
+        for (int at = next(NONE, nowSeconds); at != NONE; at = next(at, nowSeconds)) {
+            int index = other.free(entries[at], nowSeconds);
+            if (index != NONE) {
+                System.arraycopy(entries, at, other.entries, index, LONGS);
             }
         }
         return other;
@@ -155,7 +173,7 @@ public final class FlowTable {
     public void count(int part, int partEntries, int nowSeconds, int[] counts) {
         int end = Math.min(entries.length, (part + 1) * partEntries * LONGS);
         for (int at = part * partEntries * LONGS; at < end; at += LONGS) {
-            if (entries[at + 1] != 0 && !isExpired(entries[at + 1], nowSeconds)) {
+            if (isLive(at, nowSeconds)) {
                 counts[target(at)]++;
             }
         }

@@ -1,10 +1,10 @@
 package carousel.service.maglev.internal.packet.selection;
 
+import carousel.api.maglev.ConnectionHash;
 import carousel.api.maglev.ForwardingSettings;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
-import carousel.api.maglev.VirtualAddress.FlowKey;
 import carousel.service.maglev.internal.packet.counter.CounterRegistry;
 import carousel.service.maglev.internal.packet.ip.Flow;
 import carousel.service.maglev.internal.packet.ip.FlowHash;
@@ -15,12 +15,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A forwarding state, compiled for packet processing.
  *
- * @param byAddress the backends by their tunnel endpoint address
+ * @param byAddress the backends and balancers by their address
  * @param balancers the pool of balancers, for redirecting fragments
  * @param tunnel4 the local IPv4 tunnel address; null if IPv4 tunnel packets are not accepted
  * @param tunnel6 the same for IPv6
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record ForwardingTables(
         ForwardingSettings settings,
         FlowHash flowHash,
+        ConnectionHash connectionHash,
         ServiceTable services,
         Map<PackedAddress, List<Target>> byAddress,
         TargetPool balancers,
@@ -39,32 +41,37 @@ public record ForwardingTables(
     /** Compiles a state. Throws {@link IllegalArgumentException} if the settings make a backend unreachable. */
     public static ForwardingTables of(ForwardingState state, TargetRegistry.Update targets, CounterRegistry counters) {
         Map<String, TargetPool> pools = new HashMap<>();
-        state.pools().forEach((name, pool) -> pools.put(name, pool(pool, targets)));
+        state.pools().values().stream()
+                .filter(pool -> !pool.isTranslated())
+                .forEach(pool -> pools.put(pool.name(), pool(pool, targets)));
+        ConnectionHash connectionHash = new ConnectionHash(state.settings().hashKey());
         List<VirtualService> services = new ArrayList<>();
         for (VirtualAddress address : state.addresses()) {
             TargetPool pool = pools.get(address.pool());
             if (pool == null) {
-                throw new IllegalArgumentException("There is no pool " + address.pool() + ".");
+                continue; // the pool uses NAT
             }
             services.add(new VirtualService(
                     address,
                     pool,
                     fallback(state, address, pools),
-                    address.flowKey() == FlowKey.FIVE_TUPLE ? 0 : salt(address),
+                    ClientPrefix.of(address, connectionHash),
                     counters.serviceTraffic(address.name()),
                     counters.service(address.name()),
                     counters.serviceDrops(address.name())));
         }
         ForwardingSettings settings = state.settings();
-        Map<PackedAddress, List<Target>> byAddress = pools.values().stream()
+        TargetPool balancers = pool(state.balancers(), targets);
+        Map<PackedAddress, List<Target>> byAddress = Stream.concat(pools.values().stream(), Stream.of(balancers))
                 .flatMap(pool -> pool.targets().stream())
-                .collect(Collectors.groupingBy(target -> PackedAddress.of(target.backend.address())));
+                .collect(Collectors.groupingBy(target -> target.address));
         return new ForwardingTables(
                 settings,
                 new FlowHash(settings.hashKey()),
+                connectionHash,
                 new ServiceTable(services),
                 byAddress,
-                pool(state.balancers(), targets),
+                balancers,
                 packed(settings.tunnel4()),
                 packed(settings.tunnel6()),
                 settings.tracer() == null ? null : packed(settings.tracer().getAddress()));
@@ -81,12 +88,6 @@ public record ForwardingTables(
                 .map(backend -> targets.get(pool.name(), backend))
                 .toList();
         return new TargetPool(pool.name(), members, pool.table());
-    }
-
-    private static long salt(VirtualAddress address) {
-        PackedAddress packed = PackedAddress.of(address.address());
-        long kind = (long) address.protocol() << Short.SIZE | address.port();
-        return (packed.high() * 31 + packed.low() + kind) * 0x9E37_79B9_7F4A_7C15L;
     }
 
     private static @Nullable PackedAddress packed(@Nullable InetAddress address) {

@@ -1,15 +1,20 @@
 package carousel.service.maglev.internal.packet.selection;
 
 import carousel.api.maglev.Backend;
+import carousel.api.maglev.BackendId;
+import carousel.api.maglev.SharedFlows;
 import carousel.service.maglev.internal.packet.Encapsulator;
 import carousel.service.maglev.internal.packet.counter.CounterRegistry;
 import carousel.service.maglev.internal.packet.counter.EnumCounters;
 import carousel.service.maglev.internal.packet.counter.TargetCounter;
 import carousel.service.maglev.internal.packet.counter.TrafficCounters;
+import carousel.service.maglev.internal.packet.ip.PackedAddress;
+import org.jspecify.annotations.Nullable;
 
 /** One backend of a pool, with the data that is needed to forward packets to it. */
 public final class Target {
-    private static final long PATH_MTU_NANOS = 600_000_000_000L;
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
+    private static final long PATH_MTU_NANOS = 600 * NANOS_PER_SECOND;
 
     public final String pool;
 
@@ -19,18 +24,34 @@ public final class Target {
     public final int generation;
     public final TrafficCounters traffic;
     public final EnumCounters<TargetCounter> counts;
-    public final Encapsulator encapsulation;
+
+    /** Null for direct routing. */
+    public final @Nullable Encapsulator encapsulation;
+
     public final Backend backend;
+    public final PackedAddress address;
+    final BackendId backendId;
+
     /** A copy of {@code backend.state()}, which saves a cache miss per packet. */
     private final Backend.State state;
 
+    private boolean isLocal;
+    private int linkMtuBytes = Integer.MAX_VALUE;
     private int pathMtuBytes;
     private long pathMtuUntilNanos;
 
-    Target(String pool, Backend backend, int id, int generation, CounterRegistry registry, Encapsulator encapsulation) {
+    Target(
+            String pool,
+            Backend backend,
+            int id,
+            int generation,
+            CounterRegistry registry,
+            @Nullable Encapsulator encapsulation) {
         this.pool = pool;
         this.backend = backend;
         state = backend.state();
+        address = PackedAddress.of(backend.address());
+        backendId = BackendId.of(pool, backend);
         this.id = id;
         this.generation = generation;
         traffic = registry.targetTraffic(pool, backend.name());
@@ -43,8 +64,18 @@ public final class Target {
         return state == Backend.State.UP || (state == Backend.State.DRAINING && !isNew);
     }
 
+    /** Returns whether the backend runs on this host. It then gets its packets without a tunnel. */
+    public boolean isLocal() {
+        return isLocal;
+    }
+
+    void setPath(BackendPath path) {
+        isLocal = path.isLocal();
+        linkMtuBytes = path.mtuBytes();
+    }
+
     /** Records, for ten minutes, the path MTU that a router reported. */
-    public void pathMtu(int bytes, long nowNanos) {
+    void setPathMtu(int bytes, long nowNanos) {
         pathMtuBytes = bytes;
         pathMtuUntilNanos = nowNanos + PATH_MTU_NANOS;
     }
@@ -55,11 +86,21 @@ public final class Target {
         pathMtuUntilNanos = before.pathMtuUntilNanos;
     }
 
-    /** Returns the maximum length of an encapsulated packet to this backend. */
-    public int mtu(int defaultBytes, long nowNanos) {
+    /** Gives the path MTU to another plane, or takes it from there if only that plane knows one. */
+    void exchangePathMtu(SharedFlows other, long nowNanos) {
+        if (pathMtuBytes != 0 && nowNanos - pathMtuUntilNanos < 0) {
+            other.setPathMtu(backendId, pathMtuBytes, (int) ((pathMtuUntilNanos - nowNanos) / NANOS_PER_SECOND));
+        } else {
+            setPathMtu(other.pathMtuBytes(backendId), nowNanos);
+        }
+    }
+
+    /** Returns the maximum length of a packet to this backend, including any tunnel headers. */
+    public int mtu(int configuredBytes, long nowNanos) {
         if (pathMtuBytes != 0 && nowNanos - pathMtuUntilNanos >= 0) {
             pathMtuBytes = 0;
         }
-        return pathMtuBytes == 0 ? defaultBytes : Math.min(pathMtuBytes, defaultBytes);
+        int bytes = Math.min(configuredBytes, linkMtuBytes);
+        return pathMtuBytes == 0 ? bytes : Math.min(pathMtuBytes, bytes);
     }
 }

@@ -1,6 +1,7 @@
 package carousel.service.maglev.internal.packet.selection;
 
 import carousel.api.maglev.Backend;
+import carousel.api.maglev.BackendId;
 import carousel.api.maglev.ForwardingSettings;
 import carousel.service.maglev.internal.packet.Encapsulator;
 import carousel.service.maglev.internal.packet.counter.CounterRegistry;
@@ -19,16 +20,15 @@ public final class TargetRegistry {
 
     private record Slot(int id, int generation) {}
 
-    private record Key(String pool, String name, InetAddress address, Backend.Encapsulation encapsulation) {}
-
     private final CounterRegistry counters;
     private @Nullable Target[] byId = new Target[0];
-    private Map<Key, Target> byKey = new HashMap<>();
+    private Map<BackendId, Target> byKey = new HashMap<>();
 
     /** Released ids, reused oldest first, because their old connection entries are the most likely to have expired. */
     private final Deque<Slot> free = new ArrayDeque<>();
 
     private int used;
+    private Map<InetAddress, BackendPath> paths = Map.of();
 
     public TargetRegistry(CounterRegistry counters) {
         this.counters = counters;
@@ -40,6 +40,20 @@ public final class TargetRegistry {
         return target != null && target.generation == generation ? target : null;
     }
 
+    /** Returns the backend that an entry of another plane refers to, or null if this plane does not have it. */
+    @Nullable
+    Target get(@Nullable BackendId backend) {
+        return byKey.get(backend);
+    }
+
+    /** Sets what the routing table specifies for the backends, by their addresses. */
+    public void setPaths(Map<InetAddress, BackendPath> next) {
+        if (!next.equals(paths)) {
+            paths = next;
+            forEach(target -> target.setPath(next.getOrDefault(target.backend.address(), BackendPath.UNKNOWN)));
+        }
+    }
+
     /** Starts to collect the backends of a new forwarding state. {@link Update#commit} removes all others. */
     public Update update(ForwardingSettings settings) {
         return new Update(settings);
@@ -48,7 +62,7 @@ public final class TargetRegistry {
     /** The backends of a state that is being built. */
     public final class Update {
         private final ForwardingSettings settings;
-        private final Map<Key, Target> next = new HashMap<>();
+        private final Map<BackendId, Target> next = new HashMap<>();
         private @Nullable Target[] nextById = byId;
 
         private Update(ForwardingSettings settings) {
@@ -61,23 +75,28 @@ public final class TargetRegistry {
          * @throws IllegalArgumentException if this node has no tunnel address in the backend's address family
          */
         Target get(String pool, Backend backend) {
-            Key key = new Key(pool, backend.name(), backend.address(), backend.encapsulation());
-            InetAddress source = backend.address() instanceof Inet4Address ? settings.tunnel4() : settings.tunnel6();
-            if (source == null) {
-                throw new IllegalArgumentException(
-                        "Backend " + backend.name() + " of pool " + pool
-                                + " is unreachable, because this node has no tunnel address of its family. Set maglev.tunnel.ID or maglev.tunnel6.ID.");
-            }
+            BackendId key = BackendId.of(pool, backend);
             Encapsulator encapsulation =
-                    new Encapsulator(backend.encapsulation(), source, backend.address(), settings.guePort());
+                    backend.encapsulation() == Backend.Encapsulation.DIRECT ? null : tunnel(pool, backend);
             Target before = byKey.get(key);
             Slot slot = before == null ? slot() : new Slot(before.id, before.generation);
             Target target = new Target(pool, backend, slot.id(), slot.generation(), counters, encapsulation);
             if (before != null) {
                 target.inheritPathMtu(before);
             }
+            target.setPath(paths.getOrDefault(backend.address(), BackendPath.UNKNOWN));
             next.put(key, target);
             return target;
+        }
+
+        private Encapsulator tunnel(String pool, Backend backend) {
+            InetAddress source = backend.address() instanceof Inet4Address ? settings.tunnel4() : settings.tunnel6();
+            if (source == null) {
+                throw new IllegalArgumentException(
+                        "Backend " + backend.name() + " of pool " + pool
+                                + " is unreachable, because this node has no tunnel address of its family. Set maglev.tunnel.ID or maglev.tunnel6.ID.");
+            }
+            return new Encapsulator(backend.encapsulation(), source, backend.address(), settings.guePort());
         }
 
         /**
@@ -92,12 +111,12 @@ public final class TargetRegistry {
             });
             nextById = new Target[used];
             next.values().forEach(target -> nextById[target.id] = target);
-            byKey = next;
         }
 
         /** Makes the new targets visible. Must be fast, because packets are blocked meanwhile. */
         public void publish() {
             byId = nextById;
+            byKey = next;
         }
 
         private Slot slot() {

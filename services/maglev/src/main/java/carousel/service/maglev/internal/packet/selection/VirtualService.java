@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A virtual address with its pool.
  *
  * @param fallback the pool that gets new flows while no backend of {@code pool} can take them; null for none
- * @param salt mixed into the flow hash, so that services that hash only some header fields do not share connection
- *     entries
+ * @param clientPrefix null if the address has no affinity
  * @param traffic the packet and byte counters, which survive configuration changes
  * @param counts the event counters, which also survive them
  * @param drops the drop counters, which also survive them
@@ -21,7 +20,7 @@ public record VirtualService(
         VirtualAddress address,
         TargetPool pool,
         @Nullable TargetPool fallback,
-        long salt,
+        @Nullable ClientPrefix clientPrefix,
         TrafficCounters traffic,
         EnumCounters<ServiceCounter> counts,
         EnumCounters<DropReason> drops) {

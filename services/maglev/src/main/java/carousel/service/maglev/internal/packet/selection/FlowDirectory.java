@@ -1,0 +1,100 @@
+package carousel.service.maglev.internal.packet.selection;
+
+import carousel.api.maglev.SharedFlows;
+import carousel.api.maglev.SharedFlows.Phase;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the backends of flows or clients. While another data plane shares its table, the entries are kept there, and
+ * this plane's own table holds only those that the other cannot take. Not thread-safe.
+ */
+final class FlowDirectory {
+    /** The result of a lookup. */
+    enum Lookup {
+        MISSING,
+        EXPIRED,
+        FOUND
+    }
+
+    private final TargetRegistry targets;
+    private final SharedFlows.Entry sharedEntry = new SharedFlows.Entry();
+    private FlowTable own;
+    private SharedFlows.@Nullable Table shared;
+
+    /** The backend of the entry that {@link #find} has found; null if that backend has been removed. */
+    @Nullable
+    Target target;
+
+    /** The phase of the entry that {@link #find} has found. */
+    Phase phase = Phase.DATAGRAM;
+
+    FlowDirectory(TargetRegistry targets, long keyBits) {
+        this.targets = targets;
+        own = new FlowTable(FlowTable.MIN_CAPACITY, keyBits);
+    }
+
+    FlowTable own() {
+        return own;
+    }
+
+    void resize(int capacity, int nowSeconds) {
+        if (own.capacity() != capacity) {
+            own = own.resized(capacity, nowSeconds);
+        }
+    }
+
+    /** Looks up a key, and sets {@link #target} and {@link #phase} if it is found. */
+    Lookup find(long key, int nowSeconds) {
+        if (shared != null && shared.find(key, sharedEntry)) {
+            target = targets.get(sharedEntry.backend);
+            phase = sharedEntry.phase;
+            return Lookup.FOUND;
+        }
+        int entry = own.find(key);
+        if (entry == FlowTable.NONE) {
+            return Lookup.MISSING;
+        }
+        target = targets.get(own.target(entry), own.generation(entry));
+        phase = own.phase(entry);
+        return own.isLive(entry, nowSeconds) ? Lookup.FOUND : Lookup.EXPIRED;
+    }
+
+    /** Inserts or replaces an entry. Returns false if there is no space for it. */
+    boolean put(long key, Target backend, Phase next, int lifetimeSeconds, int nowSeconds) {
+        if (shared == null || !shared.put(key, backend.backendId, next, lifetimeSeconds)) {
+            return own.put(key, backend, next, lifetimeSeconds, nowSeconds);
+        }
+        int entry = own.find(key);
+        if (entry != FlowTable.NONE) {
+            own.remove(entry);
+        }
+        return true;
+    }
+
+    /** Moves the entries to another plane's table. An entry that is already there wins, because that plane used it. */
+    void share(SharedFlows.Table table, int nowSeconds) {
+        shared = table;
+        for (int at = own.next(FlowTable.NONE, nowSeconds); at != FlowTable.NONE; at = own.next(at, nowSeconds)) {
+            Target backend = targets.get(own.target(at), own.generation(at));
+            long key = own.key(at);
+            if (backend == null
+                    || table.find(key, sharedEntry)
+                    || table.put(key, backend.backendId, own.phase(at), own.remainingSeconds(at, nowSeconds))) {
+                own.remove(at);
+            }
+        }
+    }
+
+    /** Copies the entries of the shared table into the own one, and stops using the shared table. */
+    void release(int nowSeconds) {
+        if (shared != null) {
+            shared.forEach(entry -> {
+                Target backend = targets.get(entry.backend);
+                if (backend != null) {
+                    own.put(entry.key, backend, entry.phase, entry.remainingSeconds, nowSeconds);
+                }
+            });
+        }
+        shared = null;
+    }
+}

@@ -1,0 +1,48 @@
+package carousel.service.maglev.internal.plane;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/** A numeric kernel setting, by its path below {@code /proc/sys/net}. */
+record Sysctl(String path) {
+    static final Sysctl FORWARDING_V6 = new Sysctl("ipv6/conf/all/forwarding");
+
+    private static final int MAX_BYTES = 32;
+
+    /** Returns an IPv4 setting of an interface, or of {@code all}. */
+    static Sysctl v4(String link, String name) {
+        return new Sysctl("ipv4/conf/" + link + "/" + name);
+    }
+
+    private Path file() {
+        return Path.of("/proc/sys/net", path);
+    }
+
+    /** Returns the value, or -1 if the setting does not exist, for example because its interface has just gone. */
+    int read() {
+        try (InputStream input = Files.newInputStream(file())) {
+            return Integer.parseInt(new String(input.readNBytes(MAX_BYTES), StandardCharsets.US_ASCII).strip());
+        } catch (IOException e) {
+            return -1;
+        }
+    }
+
+    /** Sets the value if the setting exists and differs, and then reports its name. */
+    void ensure(int value, Consumer<String> changes) throws IOException {
+        int current = read();
+        if (current == value || current < 0) {
+            return;
+        }
+        try {
+            Files.writeString(file(), Integer.toString(value));
+        } catch (IOException e) {
+            throw new IOException(
+                    "Cannot set net/" + path + " to " + value + ". Make /proc/sys/net writable for the node.", e);
+        }
+        changes.accept("net/" + path);
+    }
+}
