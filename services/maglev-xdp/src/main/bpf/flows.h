@@ -28,7 +28,7 @@ static __always_inline __u64 flow_hash(const struct settings *s, const struct pa
 	return sip_end(&v, sized(p->source_port | (p->to & PORT) << 16 | (__u64)p->protocol << 32, addresses + 5));
 }
 
-/* Returns the KEY_ flags that select the packet fields which identify a flow of this service. */
+/* Returns the KEY_ flags that select the packet fields which choose the slot for this service. */
 static __always_inline __u32 key_of(const struct service *service, const struct packet *p)
 {
 	return service->flags & KEY_SOURCE_PORT && !p->has_ports ? KEY_DESTINATION : service->flags;

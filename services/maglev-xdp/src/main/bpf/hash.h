@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* SipHash-2-4, with which all data planes choose the same slot, and a fast hash for tables that only this program reads. */
+/* SipHash-2-4, with which all data planes choose the same slot, and the fast hash of the Java class ConnectionHash. */
 #ifndef HASH_H
 #define HASH_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * The maps and records that this program shares with Java. The classes EpochImage, BackendRows, CounterRows and
- * ConnectionTable use the same offsets. Pinned maps outlive the process, so raise Pins.LAYOUT when you change one.
+ * ConnectionTable use the same offsets. Pinned maps outlive the process, so raise Pins.LAYOUT when you change the size of
+ * one, or the meaning of a field that is in use.
  */
 #ifndef LAYOUT_H
 #define LAYOUT_H
@@ -35,10 +36,12 @@ struct settings {
 
 #define SERVICE_MARK 1             /* not a service: marks a virtual address whose services have specific ports or protocols */
 #define SERVICE_NO_CONNECTIONS 2
-#define SERVICE_OTHER_KEY 4        /* flows are identified by the source address and the fields that the KEY_ flags add */
+#define SERVICE_OTHER_KEY 4        /* the source address and the fields that the KEY_ flags add select the slot */
 #define KEY_SOURCE_PORT 8          /* adds the source port; acts like KEY_DESTINATION for protocols without ports */
 #define KEY_DESTINATION 16         /* adds the destination address and the protocol */
 #define SERVICE_LAST_RESORT 32     /* has a fallback pool, so the next data plane takes new flows while no backend is up */
+#define SERVICE_DIRECT 64          /* has directly routed backends, so other balancers may send it marked packets */
+#define SERVICE_FOREIGN 128        /* uses NAT, which another data plane provides */
 
 /* Port, protocol and family have the layout of `to` in `struct packet`, so that they are compared as one word. */
 struct service {
@@ -51,13 +54,18 @@ struct service {
 	__u32 pool;            /* a known flow keeps its backend only if that is in this pool */
 	__u32 first_slot;
 	__u32 slots;           /* 0 if the pool has no backend */
-	__u32 unused[6];
+	__u32 affinity;        /* how long a client keeps its backend, in units of 2^30 ns; 0 for no affinity */
+	__u32 affinity_mask;   /* the number of buckets in the affinity table, minus one */
+	__u32 prefix_mask[4];  /* the bits of the source address that identify a client */
 };
+
+#define MAC_ROWS 256
 
 /* One version of the settings and services. Java replaces it atomically. */
 struct epoch {
 	struct settings settings;
 	struct service services[SERVICE_ROWS];
+	__u64 macs[MAC_ROWS];  /* by the low bits of the interface index: its MAC address in bytes 2 to 7, or 0 for any */
 };
 
 struct epoch_map {
@@ -93,19 +101,23 @@ struct {
 /* ------------------------------------------------------------ backends */
 
 enum { BACKEND_FREE, BACKEND_UP, BACKEND_DRAINING, BACKEND_DOWN };
-enum { ENCAPSULATION_GRE, ENCAPSULATION_IPIP, ENCAPSULATION_GUE, ENCAPSULATION_GUE_HEADER };
+enum { ENCAPSULATION_GRE, ENCAPSULATION_IPIP, ENCAPSULATION_GUE, ENCAPSULATION_GUE_HEADER, ENCAPSULATION_DIRECT };
 
-/* One backend of one pool. While connections may refer to the row, only its state changes. */
+/* One backend of one pool. While connections may refer to the row, it describes the same backend. */
 struct backend {
 	__u8 state;
 	__u8 encapsulation;
 	__u8 family;           /* of the outer header */
-	__u8 overhead;         /* the length of the tunnel headers in bytes */
+	__u8 overhead;         /* the length of the tunnel headers in bytes; 0 for direct routing */
 	__u32 pool;
 	__u32 source[4];       /* the outer addresses; IPv4 uses the first word */
 	__u32 destination[4];
 	__u64 owner;           /* used by Java to identify the backend in this row */
-	__u64 unused[2];
+	__u32 mtu;             /* the longest packet to the backend: the lower of maglev.mtu and the path MTU */
+	__u16 path_mtu;        /* used by Java: the MTU that a router has reported, or 0 */
+	__u8 is_local;         /* the backend runs on this host */
+	__u8 unused;
+	__u64 path_mtu_expiry; /* used by Java, in nanoseconds */
 };
 
 struct backends {
@@ -137,6 +149,22 @@ struct {
 	__type(value, struct way);
 } ways SEC(".maps");
 
+/* The last route that any CPU found for each backend; its counters are unused. */
+struct {
+	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(max_entries, BACKEND_ROWS);
+	__type(key, __u32);
+	__type(value, struct way);
+} last_ways SEC(".maps");
+
+/* The time in nanoseconds after which the node counts as stopped, or 0 for never. A running node keeps advancing it. */
+struct {
+	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(max_entries, 1);
+	__type(key, __u32);
+	__type(value, __u64);
+} attended_until SEC(".maps");
+
 /* ------------------------------------------------------------ connections */
 
 /*
@@ -156,6 +184,15 @@ struct {
 	__type(key, __u32);
 	__type(value, struct bucket);
 } connections SEC(".maps");
+
+/* An entry has 30 bits of the client's hash, 20 for the expiry time and 14 for the backend's row. */
+struct {
+	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(max_entries, 1); /* set by the Java loader */
+	__uint(map_flags, BPF_F_MMAPABLE);
+	__type(key, __u32);
+	__type(value, struct bucket);
+} affinities SEC(".maps");
 
 struct processor {
 	__u64 ticks;           /* the kernel tick at which `second` was read */

@@ -142,7 +142,7 @@ static __noinline int end_unusual(struct xdp_md *ctx, enum outcome outcome, bool
 	const struct epoch *epoch = current_epoch();
 	__u32 address[4] = {}, family = FAMILY_V4;
 
-	if (!epoch || ip + sizeof(struct iphdr) > end)
+	if (!epoch || ip + sizeof(struct iphdr) > end || !is_for_this_host(ctx, epoch, ip - ETH_HLEN))
 		return XDP_PASS;
 	if (*(__be16 *)(ip - 2) == bpf_htons(ETH_P_IP)) {
 		address[0] = ((struct iphdr *)ip)->daddr;

@@ -35,10 +35,29 @@ static __always_inline bool is_way_out(const struct settings *s, __u32 interface
 	return false;
 }
 
-/* Looks up the route to a backend in the kernel's routing table, and caches it in `way`. */
-static __noinline enum outcome ask_route(struct xdp_md *ctx, const struct settings *s, const struct backend *b, struct way *way,
-					 __u32 length)
+static __always_inline void copy_route(struct way *to, const struct way *from)
 {
+	to->interface = from->interface;
+	to->mtu = from->mtu;
+	__builtin_memcpy(to->macs, from->macs, sizeof(to->macs));
+}
+
+/* Returns whether a lookup has replaced the backend's address by that of a gateway. */
+static __always_inline bool has_gateway(const struct bpf_fib_lookup *fib, const struct backend *b)
+{
+	return (fib->ipv6_dst[0] ^ b->destination[0]) | (fib->ipv6_dst[1] ^ b->destination[1]) |
+	       (fib->ipv6_dst[2] ^ b->destination[2]) | (fib->ipv6_dst[3] ^ b->destination[3]);
+}
+
+/* Looks up the route to the backend in `row` in the kernel's routing table, and caches it in `way`. */
+static __noinline enum outcome ask_route(struct xdp_md *ctx, const struct settings *s, __u32 row, struct way *way, __u32 length)
+{
+	const struct backend *b = backend_in(row);
+	struct way *last = bpf_map_lookup_elem(&last_ways, &row);
+
+	if (!b || !last)
+		return UP_NO_ROUTE;
+
 	struct bpf_fib_lookup fib = {
 		.family = b->family == FAMILY_V4 ? AF_INET : AF_INET6,
 		.ifindex = ctx->ingress_ifindex,
@@ -51,26 +70,33 @@ static __noinline enum outcome ask_route(struct xdp_md *ctx, const struct settin
 	case BPF_FIB_LKUP_RET_SUCCESS:
 		break;
 	case BPF_FIB_LKUP_RET_NO_NEIGH:
-		return UP_NO_NEIGHBOUR;
+		/* The kernel resolves the address when the next plane sends the packet. Without that plane, use the last one. */
+		if (!last->interface || !is_unattended())
+			return UP_NO_NEIGHBOUR;
+		copy_route(way, last);
+		way->ask_again = bpf_jiffies64() + TICKS_BETWEEN_ROUTES;
+		return GO_ON;
 	case BPF_FIB_LKUP_RET_FRAG_NEEDED:
+		way->mtu = fib.mtu_result < length ? fib.mtu_result : 0; /* Linux reports the MTU from 5.12 on */
 		return UP_TOO_LONG;
 	default:
 		return UP_NO_ROUTE;
 	}
-	if (!is_way_out(s, fib.ifindex, ctx->ingress_ifindex))
+	if (!is_way_out(s, fib.ifindex, ctx->ingress_ifindex) || (!b->overhead && has_gateway(&fib, b)))
 		return UP_NO_ROUTE;
 	way->interface = fib.ifindex;
 	way->mtu = fib.mtu_result; /* before Linux 5.12 this is `length`, so a longer packet repeats the lookup */
 	__builtin_memcpy(way->macs, fib.dmac, 6);
 	__builtin_memcpy(way->macs + 6, fib.smac, 6);
+	copy_route(last, way);
 	way->ask_again = bpf_jiffies64() + TICKS_BETWEEN_ROUTES;
 	return GO_ON;
 }
 
-/* Returns whether the backend's tunnel headers contain bits of the flow's hash. */
+/* Returns whether the backend's tunnel headers contain bits of the flow's hash. GRE and IPIP over IPv4 do not. */
 static __always_inline bool shows_flow(const struct backend *b)
 {
-	return b->family == FAMILY_V6 || b->encapsulation >= ENCAPSULATION_GUE;
+	return b->overhead > sizeof(struct iphdr) + sizeof(__be32);
 }
 
 static __always_inline __u32 outer_protocol(const struct backend *b, __u32 family)
@@ -138,6 +164,13 @@ static __always_inline void count_sent(struct service_counters *n, struct way *w
 	n->bytes += p->length;
 }
 
+static __always_inline int leave(struct xdp_md *ctx, const struct way *way, bool dry)
+{
+	if (dry)
+		return end_with(OUTCOMES, XDP_TX, dry);
+	return way->interface == ctx->ingress_ifindex ? XDP_TX : bpf_redirect(way->interface, 0);
+}
+
 static __always_inline int send(struct xdp_md *ctx, const struct settings *s, const struct packet *p, const struct backend *b,
 				const struct way *way, __u32 length, __u32 id, __u64 flow, __u32 family, bool dry)
 {
@@ -161,9 +194,7 @@ static __always_inline int send(struct xdp_md *ctx, const struct settings *s, co
 	}
 	if (!write_tunnel(ip + outer, end, s, b, length - outer, flow, family))
 		return end_with(DROP_TX_ERROR, XDP_DROP, dry);
-	if (dry)
-		return end_with(OUTCOMES, XDP_TX, dry);
-	return way->interface == ctx->ingress_ifindex ? XDP_TX : bpf_redirect(way->interface, 0);
+	return leave(ctx, way, dry);
 }
 
 #endif

@@ -49,6 +49,23 @@ static __always_inline const struct backend *backend_in(__u32 row)
 	return all && row < BACKEND_ROWS ? &all->row[row] : NULL;
 }
 
+/* Returns whether the node has stopped, so that no data plane takes the packets that this program passes on. */
+static __always_inline bool is_unattended(void)
+{
+	__u32 zero = 0;
+	const __u64 *until = bpf_map_lookup_elem(&attended_until, &zero);
+
+	return until && *until && *until < bpf_ktime_get_coarse_ns();
+}
+
+/* Returns whether a frame is addressed to its interface. A switch floods frames for an unknown address to all balancers. */
+static __always_inline bool is_for_this_host(const struct xdp_md *ctx, const struct epoch *epoch, const void *frame)
+{
+	__u64 own = epoch->macs[ctx->ingress_ifindex & (MAC_ROWS - 1)];
+
+	return __builtin_expect(own == *(const __u64 *)frame << 16, 1) || !own;
+}
+
 static __always_inline bool is_traced(const struct settings *s, const __u32 *source, __u32 family)
 {
 	return source[0] == s->tracer[0] &&

@@ -8,6 +8,7 @@
 #define SHORTCUT_H
 
 #include "connections.h"
+#include "direct.h"
 #include "flows.h"
 #include "send.h"
 
@@ -41,6 +42,7 @@ static __always_inline int send_known(struct xdp_md *ctx, void *ip, void *end, c
 	require(is_for(service, destination, p.to, family));
 	require(!(service->flags & (SERVICE_NO_CONNECTIONS | SERVICE_OTHER_KEY)));
 	require(!is_traced(s, addresses, family));
+	require(is_for_this_host(ctx, epoch, ip - ETH_HLEN));
 
 	hash = connection_hash(s, &p, addresses, family, hash);
 	row = hash & s->bucket_mask;
@@ -70,8 +72,15 @@ static __always_inline int send_known(struct xdp_md *ctx, void *ip, void *end, c
 	length = p.length + b->overhead;
 	require(way->ask_again > cpu->ticks);
 	require(length <= way->mtu);
+	require(length <= b->mtu);
 	n = bpf_map_lookup_elem(&service_counters, &service->counters);
 	require(n);
+	if (!b->overhead) {
+		require(!is_marked(&p));
+		require(may_route(ip, b, family));
+		count_sent(n, way, &p);
+		return send_direct(ctx, ip, way, family, false);
+	}
 	count_sent(n, way, &p);
 	return send(ctx, s, &p, b, way, length, n->packets, flow, family, false);
 }

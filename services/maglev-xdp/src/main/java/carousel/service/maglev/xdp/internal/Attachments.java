@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,18 +23,20 @@ final class Attachments {
     private static final int XDP = 37;
     private static final int GENERIC = 1 << 1;
     private static final int NATIVE = 1 << 2;
-    private static final String ETHERNET = "1";
     private static final String PIN_PREFIX = "link-";
 
     /** Escapes a dot, which the BPF file system does not allow in names. */
     private static final String DOT = "%2e";
 
+    // Fields of struct bpf_link_info and struct bpf_prog_info.
+    private static final int INFO_BYTES = 24;
+    private static final int OWN_ID = 4;
+    private static final int PROGRAM_ID = 8;
+    private static final int INTERFACE_INDEX = 16;
+
     private final @Nullable Path pins;
     private final boolean vethPeersReady;
     private final Map<String, Integer> links = new HashMap<>();
-
-    /** The last error logged for each interface. Attaching may be retried every second and must not flood the log. */
-    private Map<String, String> loggedErrors = Map.of();
 
     /**
      * Creates an instance without attaching anything.
@@ -49,58 +51,57 @@ final class Attachments {
     }
 
     /**
-     * Attaches the program to these interfaces. An earlier Carousel program is replaced atomically, so no packet
-     * bypasses both.
+     * Makes the program run on exactly these interfaces, whatever has happened to its links since the last call. An
+     * earlier Carousel program is replaced atomically, so no packet bypasses both.
      *
-     * @param interfaces at least one
-     * @throws IOException the first interface's error, if no interface accepts the program
+     * @param problems receives the reason for each interface that does not accept the program
+     * @return the names of the interfaces on which the program runs
      */
-    void attach(int program, List<String> interfaces) throws IOException {
-        Map<String, IOException> failures = new LinkedHashMap<>();
-        for (String name : interfaces) {
+    List<String> attach(int program, List<NetworkPort> ports, Consumer<String> problems) throws IOException {
+        retainOnly(ports.stream().map(NetworkPort::name).toList());
+        List<String> running = new ArrayList<>();
+        for (NetworkPort port : ports) {
             try {
-                attach(program, name);
+                attach(program, port);
+                running.add(port.name());
+            } catch (SystemCallException e) {
+                detach(port.name()); // an earlier program would continue with its old tables
+                problems.accept(String.valueOf(XdpPlane.withRemedy(e).getMessage()));
             } catch (IOException e) {
-                failures.put(name, e);
+                detach(port.name());
+                problems.accept(String.valueOf(e.getMessage()));
             }
         }
-        if (failures.size() == interfaces.size()) {
-            throw failures.values().iterator().next();
-        }
-        Map<String, String> next = new HashMap<>();
-        failures.forEach((name, failure) -> {
-            String message = String.valueOf(failure.getMessage());
-            if (!message.equals(loggedErrors.get(name))) {
-                LOG.warn("{}", message);
-            }
-            next.put(name, message);
-        });
-        loggedErrors = next;
+        return running;
     }
 
-    private void attach(int program, String name) throws IOException {
-        int index = indexOfEthernet(name);
+    private void attach(int program, NetworkPort port) throws IOException {
+        String name = port.name();
+        Integer link = link(name);
+        if (link != null && LibBpf.info(link, INFO_BYTES).getInt(INTERFACE_INDEX) != port.index()) {
+            LOG.warn("The XDP program was no longer attached to {}. Attaching it again.", name);
+            detach(name);
+            link = null;
+        }
+        if (link == null) {
+            link = create(program, name, port.index());
+            links.put(name, link);
+        } else if (LibBpf.info(link, INFO_BYTES).getInt(PROGRAM_ID)
+                != LibBpf.info(program, INFO_BYTES).getInt(OWN_ID)) {
+            LibBpf.check(LibBpf.bpf_link_update(link, program, null));
+        }
+        if (pins != null && Files.notExists(pin(pins, name))) {
+            LibBpf.check(LibBpf.bpf_obj_pin(link, pin(pins, name).toString()));
+        }
+    }
+
+    /** Returns the link of an interface, which an earlier process may have created, or null. */
+    private @Nullable Integer link(String name) throws SystemCallException {
         Integer link = links.containsKey(name) ? links.get(name) : pinned(name);
         if (link != null) {
             links.put(name, link);
-            int result = LibBpf.bpf_link_update(link, program, null);
-            if (result == 0) {
-                return;
-            }
-            if (result != -LibC.ENOLINK) {
-                throw LibC.failure(-result);
-            }
-            detach(name); // the interface was deleted, and a new one has its name
         }
-        int created = create(program, name, index);
-        if (pins != null) {
-            int result = LibBpf.bpf_obj_pin(created, pin(pins, name).toString());
-            if (result < 0) {
-                LibC.close(created);
-                throw LibC.failure(-result);
-            }
-        }
-        links.put(name, created);
+        return link;
     }
 
     /** Returns the link that an earlier process pinned, or null. */
@@ -116,23 +117,10 @@ final class Attachments {
         return pins.resolve(PIN_PREFIX + name.replace(".", DOT));
     }
 
-    private static int indexOfEthernet(String name) throws IOException {
-        int index = LibC.if_nametoindex(name);
-        if (index == 0) {
-            throw new IOException("Network interface " + name + " does not exist. Correct maglev.interfaces.");
-        }
-        Path type = Path.of("/sys/class/net", name, "type");
-        if (Files.isReadable(type) && !Files.readString(type).strip().equals(ETHERNET)) {
-            throw new IOException("Network interface " + name
-                    + " does not use Ethernet, which the XDP program requires. Remove it from maglev.interfaces.");
-        }
-        return index;
-    }
-
     private int create(int program, String name, int index) throws IOException {
         // Use generic XDP on a veth interface by default. Its peer silently drops packets from native XDP unless it has
         // NAPI enabled, and the peer cannot be checked if it is in another network namespace.
-        boolean useGenericMode = !vethPeersReady && InterfaceDriver.of(name).equals("veth");
+        boolean useGenericMode = !vethPeersReady && NetworkPort.driver(name).equals("veth");
         int result = create(program, index, useGenericMode ? GENERIC : NATIVE);
         if (!useGenericMode && result < 0 && result != -LibC.EBUSY && result != -LibC.EPERM) {
             SystemCallException failure = LibC.failure(-result);
@@ -150,7 +138,7 @@ final class Attachments {
         SystemCallException failure = LibC.failure(-result);
         throw switch (failure.errno()) {
             case LibC.EPERM -> failure;
-            case LibC.EBUSY ->
+            case LibC.EBUSY, LibC.EEXIST -> // EEXIST if the other program runs in the other mode
                 new IOException(
                         "Network interface " + name
                                 + " already has another XDP program (see \"bpftool net\"). Detach that program, or remove the interface from maglev.interfaces.");
@@ -190,12 +178,14 @@ final class Attachments {
     }
 
     private void detach(String name) throws IOException {
+        Integer link = link(name);
+        if (link != null) {
+            LibBpf.bpf_link_detach(link); // closing and unpinning would detach the program only a little later
+            LibC.close(link);
+            links.remove(name);
+        }
         if (pins != null) {
             Files.deleteIfExists(pin(pins, name));
-        }
-        Integer link = links.remove(name);
-        if (link != null) {
-            LibC.close(link);
         }
     }
 

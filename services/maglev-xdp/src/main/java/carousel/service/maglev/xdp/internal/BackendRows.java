@@ -33,6 +33,12 @@ final class BackendRows {
     private static final int SOURCE = 8;
     private static final int DESTINATION = 24;
     private static final int OWNER = 40;
+    private static final int MTU = 48;
+    private static final int PATH_MTU = 52;
+    private static final int IS_LOCAL = 54;
+    private static final int PATH_MTU_EXPIRY = 56;
+
+    private static final int MAX_PATH_MTU_BYTES = 0xffff;
 
     private static final byte FREE = 0;
 
@@ -41,6 +47,9 @@ final class BackendRows {
 
     /** The rows that connections may refer to: those in use now or earlier. */
     private final BitSet referenced = new BitSet(ROWS);
+
+    /** The value of {@code maglev.mtu}. Guarded by this, like the MTU fields, which the next plane's thread also sets. */
+    private int mtuBytes;
 
     /** Wraps the BPF map and recovers the backend rows that an earlier process left in it. */
     BackendRows(ByteBuffer rows) {
@@ -86,7 +95,7 @@ final class BackendRows {
         }
 
         private int of(Pool pool, Backend backend, ForwardingSettings settings) throws IOException {
-            InetAddress source = source(backend, settings);
+            InetAddress source = backend.encapsulation().isTunnel() ? source(backend, settings) : null;
             String address = backend.address().getHostAddress();
             long owner = Digest.number(
                     pool.name(),
@@ -105,10 +114,14 @@ final class BackendRows {
                 if (known == null) {
                     write(row, owner, pool, backend);
                 }
-                put(row, SOURCE, source);
-                rows.put(row * ROW_BYTES + STATE, state);
+                if (source != null) {
+                    put(row, SOURCE, source);
+                }
+                setMtu(row, settings.mtuBytes());
             };
-            (known == null || backend.state() == State.UP ? beforeSwitch : afterSwitch).add(write);
+            beforeSwitch.add(write);
+            Runnable setState = () -> rows.put(row * ROW_BYTES + STATE, state);
+            (known == null || backend.state() == State.UP ? beforeSwitch : afterSwitch).add(setState);
             return row;
         }
 
@@ -147,7 +160,8 @@ final class BackendRows {
             case IPIP -> 1;
             case GUE -> 2;
             case GUE_HEADER -> 3;
-            case DIRECT, NAT -> throw new IllegalArgumentException(encapsulation + " is not a tunnel.");
+            case DIRECT -> 4;
+            case NAT -> throw new IllegalArgumentException("A pool must use NAT for all its backends or for none.");
         };
     }
 
@@ -167,14 +181,15 @@ final class BackendRows {
         boolean isV4 = backend.address() instanceof Inet4Address;
         int tunnelHeaderBytes = switch (backend.encapsulation()) {
             case GRE -> 4;
-            case IPIP -> 0;
+            case IPIP, DIRECT, NAT -> 0;
             case GUE -> 8;
             case GUE_HEADER -> 12;
-            case DIRECT, NAT -> throw new IllegalArgumentException(backend.encapsulation() + " is not a tunnel.");
         };
+        int outerBytes = (isV4 ? 20 : 40) + tunnelHeaderBytes;
+        rows.put(at, new byte[ROW_BYTES]);
         rows.put(at + ENCAPSULATION, code(backend.encapsulation()));
         rows.put(at + FAMILY, (byte) (isV4 ? EpochImage.FAMILY_V4 : EpochImage.FAMILY_V6));
-        rows.put(at + OVERHEAD, (byte) ((isV4 ? 20 : 40) + tunnelHeaderBytes));
+        rows.put(at + OVERHEAD, (byte) (backend.encapsulation().isTunnel() ? outerBytes : 0));
         rows.putInt(at + POOL, poolNumber(pool.name()));
         put(row, DESTINATION, backend.address());
         rows.putLong(at + OWNER, owner);
@@ -182,6 +197,40 @@ final class BackendRows {
 
     private void put(int row, int field, InetAddress address) {
         rows.put(row * ROW_BYTES + field, address.getAddress());
+    }
+
+    private synchronized void setMtu(int row, int configuredBytes) {
+        mtuBytes = configuredBytes;
+        int pathBytes = Short.toUnsignedInt(rows.getShort(row * ROW_BYTES + PATH_MTU));
+        int bytes = pathBytes == 0 ? configuredBytes : Math.min(pathBytes, configuredBytes);
+        // The MTU 0 keeps a local backend's packets off the program's shortcut, which only sends.
+        rows.putInt(row * ROW_BYTES + MTU, rows.get(row * ROW_BYTES + IS_LOCAL) == 0 ? bytes : 0);
+    }
+
+    /** Limits the packets to a backend until the expiry time. 0 bytes removes the limit. */
+    synchronized void setPathMtu(int row, int bytes, long expiryNanos) {
+        rows.putShort(row * ROW_BYTES + PATH_MTU, (short) Math.min(bytes, MAX_PATH_MTU_BYTES));
+        rows.putLong(row * ROW_BYTES + PATH_MTU_EXPIRY, expiryNanos);
+        setMtu(row, mtuBytes);
+    }
+
+    /** Returns a backend's path MTU, or 0 for none. Removes it if it has expired. */
+    synchronized int pathMtuBytes(int row, long nanoTime) {
+        int bytes = Short.toUnsignedInt(rows.getShort(row * ROW_BYTES + PATH_MTU));
+        if (bytes != 0 && nanoTime - rows.getLong(row * ROW_BYTES + PATH_MTU_EXPIRY) >= 0) {
+            setPathMtu(row, 0, 0);
+            return 0;
+        }
+        return bytes;
+    }
+
+    /** Sets whether the XDP program passes a backend's packets to this host instead of sending them. */
+    synchronized void setLocal(int row, boolean isLocal) {
+        byte value = (byte) (isLocal ? 1 : 0);
+        if (rows.get(row * ROW_BYTES + IS_LOCAL) != value) { // a write would evict the row from all CPUs' caches
+            rows.put(row * ROW_BYTES + IS_LOCAL, value);
+            setMtu(row, mtuBytes);
+        }
     }
 
     /** Returns the nonzero number that identifies a backend pool in the BPF maps. */

@@ -1,22 +1,21 @@
 package carousel.service.maglev.xdp.internal;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import carousel.api.maglev.SharedFlows.Phase;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.function.IntPredicate;
+import java.util.List;
 
-/** Sweeps and counts the entries of the BPF map {@code connections}, which the XDP program writes. */
-final class ConnectionTable {
-    static final int BUCKET_BYTES = 64;
+/** The BPF map {@code connections}. An entry holds a tag, the last packet's time, the state and the backend's row. */
+final class ConnectionTable extends BucketTable {
     static final int CONNECTIONS_PER_BUCKET = 8;
 
-    private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final int BACKEND_MASK = 0x3fff;
     private static final int STATE_SHIFT = 14;
     private static final int STATE_MASK = 3;
     private static final int SEEN_SHIFT = 16;
     private static final int SEEN_MASK = 0x1ff;
+    private static final int TAG_SHIFT = 25;
+
+    /** Indexed by the XDP program's connection state. */
+    private static final List<Phase> PHASES = List.of(Phase.SYN, Phase.OPEN, Phase.CLOSING, Phase.DATAGRAM);
 
     /** The lifetime of an entry, indexed by its connection state, in units of 2^32 ns (about 4.3 s). */
     private static final int[] LIFETIMES = {14, 210, 3, 14};
@@ -29,38 +28,40 @@ final class ConnectionTable {
      */
     private static final int MAX_CLOCK_LEAD = 8;
 
-    private final ByteBuffer connections;
-
     ConnectionTable(ByteBuffer connections) {
-        this.connections = connections;
+        super(connections, TAG_SHIFT);
     }
 
-    /**
-     * Removes the connections that have expired or whose backend is no longer in use. Must run at least every 37
-     * minutes, after which the entries' timestamps wrap around. Forwarding continues during the sweep.
-     *
-     * @param nanoTime the time on the XDP program's clock
-     * @return the number of remaining flows
-     */
-    int sweep(IntPredicate isUsed, long nanoTime) {
-        int left = 0;
+    private static int state(long entry) {
+        return (int) (entry >>> STATE_SHIFT) & STATE_MASK;
+    }
+
+    /** Returns the age in units of 2^32 ns. It is negative if the entry is newer than {@code nanoTime}. */
+    private static int age(long entry, long nanoTime) {
         int now = (int) (nanoTime >>> UNIT_SHIFT);
-        for (int at = 0; at < connections.capacity(); at += Long.BYTES) {
-            long connection = (long) LONGS.getVolatile(connections, at);
-            if (connection == 0) {
-                continue;
-            }
-            boolean isLive = isLive(connection, now) && isUsed.test((int) connection & BACKEND_MASK);
-            if (isLive || !LONGS.compareAndSet(connections, at, connection, 0L)) {
-                left++;
-            }
-        }
-        return left;
+        return ((now + MAX_CLOCK_LEAD - (int) (entry >>> SEEN_SHIFT)) & SEEN_MASK) - MAX_CLOCK_LEAD;
     }
 
-    private static boolean isLive(long connection, int now) {
-        int age = (now + MAX_CLOCK_LEAD - (int) (connection >>> SEEN_SHIFT)) & SEEN_MASK;
-        return age <= MAX_CLOCK_LEAD + LIFETIMES[(int) (connection >>> STATE_SHIFT) & STATE_MASK];
+    @Override
+    boolean isLive(long entry, long nanoTime) {
+        return age(entry, nanoTime) <= LIFETIMES[state(entry)];
+    }
+
+    @Override
+    int remainingSeconds(long entry, long nanoTime) {
+        long ageSeconds = ((long) Math.max(0, age(entry, nanoTime)) << UNIT_SHIFT) / NANOS_PER_SECOND;
+        return (int) Math.max(0, phase(entry).lifetimeSeconds() - ageSeconds);
+    }
+
+    @Override
+    Phase phase(long entry) {
+        return PHASES.get(state(entry));
+    }
+
+    @Override
+    long timeAndPhase(Phase phase, int remainingSeconds, long nanoTime) {
+        long seen = (nanoTime - (phase.lifetimeSeconds() - remainingSeconds) * NANOS_PER_SECOND) >>> UNIT_SHIFT;
+        return ((seen & SEEN_MASK) << SEEN_SHIFT) | ((long) PHASES.indexOf(phase) << STATE_SHIFT);
     }
 
     /**
@@ -68,13 +69,7 @@ final class ConnectionTable {
      */
     int[] count(long nanoTime) {
         int[] counts = new int[BackendRows.ROWS];
-        int now = (int) (nanoTime >>> UNIT_SHIFT);
-        for (int at = 0; at < connections.capacity(); at += Long.BYTES) {
-            long connection = (long) LONGS.getVolatile(connections, at);
-            if (connection != 0 && isLive(connection, now)) {
-                counts[(int) connection & BACKEND_MASK]++;
-            }
-        }
+        forEach(nanoTime, (key, entry) -> counts[row(entry)]++);
         return counts;
     }
 }

@@ -1,5 +1,6 @@
 package carousel.service.maglev.xdp.internal;
 
+import carousel.api.maglev.BackendId;
 import carousel.api.maglev.DropReason;
 import java.io.IOException;
 import java.util.Map;
@@ -50,10 +51,10 @@ final class Counters {
     }
 
     private void backends() throws IOException {
-        for (Map.Entry<Integer, KernelState.Member> member : state.members().entrySet()) {
+        for (Map.Entry<Integer, BackendId> member : state.members().entrySet()) {
             long[] values = state.memberCounters(member.getKey());
             String prefix = "backend." + member.getValue().pool() + "."
-                    + member.getValue().backend() + ".";
+                    + member.getValue().name() + ".";
             counters.put(prefix + "packets", values[0]);
             counters.put(prefix + "bytes", values[1]);
             counters.put(prefix + "new_flows", values[2]);

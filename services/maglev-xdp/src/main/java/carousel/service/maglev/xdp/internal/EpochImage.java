@@ -1,5 +1,8 @@
 package carousel.service.maglev.xdp.internal;
 
+import carousel.api.maglev.Affinity;
+import carousel.api.maglev.Backend.Encapsulation;
+import carousel.api.maglev.ConnectionHash;
 import carousel.api.maglev.ForwardingSettings;
 import carousel.api.maglev.HashKey;
 import carousel.api.maglev.Pool;
@@ -9,6 +12,7 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 
 /** Serializes one version of the configuration for the XDP program ({@code struct epoch}): settings and services. */
 final class EpochImage {
@@ -18,7 +22,9 @@ final class EpochImage {
 
     private static final int SETTINGS_BYTES = 128;
     private static final int SERVICE_BYTES = 64;
-    static final int BYTES = SETTINGS_BYTES + SERVICE_ROWS * SERVICE_BYTES;
+    private static final int MACS = SETTINGS_BYTES + SERVICE_ROWS * SERVICE_BYTES;
+    private static final int MAC_ROWS = 256;
+    static final int BYTES = MACS + MAC_ROWS * Long.BYTES;
 
     /** The maximum number of rows that the XDP program probes in the service hash table. */
     private static final int PROBES = 64;
@@ -40,8 +46,10 @@ final class EpochImage {
     private static final int POOL = 28;
     private static final int FIRST_SLOT = 32;
     private static final int SLOTS = 36;
+    private static final int AFFINITY = 40;
+    private static final int AFFINITY_MASK = 44;
+    private static final int PREFIX_MASK = 48;
 
-    private static final int SECRETS = 10;
     private static final int MAX_INTERFACES = 10;
     private static final int SECOND_SHIFT = 30;
 
@@ -55,23 +63,28 @@ final class EpochImage {
     private static final int KEY_SOURCE_PORT = 8;
     private static final int KEY_DESTINATION = 16;
     private static final int FALLBACK = 32;
+    private static final int DIRECT = 64;
+    private static final int FOREIGN = 128;
 
     private final ByteBuffer image;
-    private final int[] secrets = new int[SECRETS];
+    private final ConnectionHash hash;
+    private final int buckets;
 
-    /** Wraps a buffer that must be zeroed and little endian. */
-    EpochImage(ByteBuffer image) {
+    /**
+     * Writes the settings.
+     *
+     * @param image must be zeroed and little endian
+     * @param buckets the number of buckets in the connection table
+     * @param nanoTime the time on the XDP program's clock
+     */
+    EpochImage(ByteBuffer image, ForwardingSettings settings, int buckets, long nanoTime) {
         this.image = image;
-    }
-
-    /** Writes the settings. {@code nanoTime} is the time on the XDP program's clock. */
-    void settings(ForwardingSettings settings, int buckets, long nanoTime) {
+        this.buckets = buckets;
         HashKey key = settings.hashKey();
+        hash = new ConnectionHash(key);
         image.putLong(HASH_KEY, key.first()).putLong(HASH_KEY + Long.BYTES, key.second());
-        ByteBuffer derived = Digest.of(key.toString(), "look-up");
-        for (int i = 0; i < SECRETS; i++) {
-            secrets[i] = derived.getInt();
-            image.putInt(SPREAD + i * Integer.BYTES, secrets[i]);
+        for (int i = 0; i < ConnectionHash.SECRETS; i++) {
+            image.putInt(SPREAD + i * Integer.BYTES, hash.secret(i));
         }
         image.putInt(NEW_FLOW_LIMIT, settings.newFlowsPerSecond());
         image.putInt(BUCKET_MASK, buckets - 1);
@@ -83,28 +96,47 @@ final class EpochImage {
     }
 
     /**
-     * Sets the additional network interfaces through which packets may leave. An interface index of 0 means that the
-     * interface does not exist. Packets for interfaces beyond {@code MAX_INTERFACES} are left to the user-space data
-     * plane.
+     * Sets the network interfaces through which packets may leave, and their MAC addresses. Packets for interfaces
+     * beyond {@code MAX_INTERFACES} are left to the user-space data plane.
      */
-    void interfaces(int... indexes) {
-        for (int i = 0; i < Math.min(indexes.length, MAX_INTERFACES); i++) {
-            image.putInt(INTERFACES + i * Integer.BYTES, indexes[i]);
+    void interfaces(List<NetworkPort> ports) {
+        for (int i = 0; i < Math.min(ports.size(), MAX_INTERFACES); i++) {
+            image.putInt(INTERFACES + i * Integer.BYTES, ports.get(i).index());
+        }
+        for (NetworkPort port : ports) {
+            int row = port.index() % MAC_ROWS;
+            // Interfaces that share a row accept every destination.
+            if (ports.stream().filter(other -> other.index() % MAC_ROWS == row).count() == 1) {
+                image.putLong(MACS + row * Long.BYTES, port.mac() << Short.SIZE);
+            }
         }
     }
 
-    /** Adds a virtual address. Call after the settings are written. */
+    /** Adds a virtual address. */
     void service(VirtualAddress address, int counters, int firstSlot, Pool pool) throws IOException {
         int row = allocateRow(address, address.protocol(), address.port());
         int flags = address.connections() ? 0 : NO_CONNECTIONS;
-        if (address.flowKey() != FlowKey.FIVE_TUPLE) {
-            flags |= OTHER_KEY;
-        }
-        flags |= switch (address.flowKey()) {
-            case FIVE_TUPLE, SOURCE -> 0;
-            case THREE_TUPLE -> KEY_DESTINATION;
-            case SOURCE_PORT -> KEY_SOURCE_PORT;
+        Affinity affinity = address.affinity();
+        flags |= switch (affinity == null ? address.flowKey() : FlowKey.SOURCE) {
+            case FIVE_TUPLE -> 0;
+            case SOURCE -> OTHER_KEY;
+            case THREE_TUPLE -> OTHER_KEY | KEY_DESTINATION;
+            case SOURCE_PORT -> OTHER_KEY | KEY_SOURCE_PORT;
         };
+        if (affinity != null) {
+            image.putInt(row + AFFINITY, AffinityTable.units(affinity.timeoutSeconds()));
+            image.putInt(row + AFFINITY_MASK, AffinityTable.buckets(buckets) - 1);
+            for (int bit = 0; bit < affinity.prefixLength(); bit++) {
+                int at = row + PREFIX_MASK + bit / Byte.SIZE;
+                image.put(at, (byte) (image.get(at) | (0x80 >>> (bit % Byte.SIZE))));
+            }
+        }
+        if (pool.isTranslated()) {
+            flags |= FOREIGN;
+        }
+        if (pool.backends().stream().anyMatch(backend -> backend.encapsulation() == Encapsulation.DIRECT)) {
+            flags |= DIRECT;
+        }
         if (pool.fallback() != null) {
             flags |= FALLBACK;
         }
@@ -132,10 +164,10 @@ final class EpochImage {
         words.put(address.address().getAddress());
         boolean isV4 = address.address() instanceof Inet4Address;
         int to = (Short.reverseBytes((short) port) & 0xffff) | protocol << 16 | (isV4 ? FAMILY_V4 : FAMILY_V6) << 24;
-        long sum = product(words.getInt(0), to, 0);
-        if (!isV4) {
-            sum += product(words.getInt(4), words.getInt(8), 2) + product(words.getInt(12), 0, 4);
-        }
+        ByteBuffer halves = ByteBuffer.wrap(words.array());
+        long sum = isV4
+                ? hash.ofDestination(false, 0, halves.getInt(), protocol, port)
+                : hash.ofDestination(true, halves.getLong(), halves.getLong(), protocol, port);
         int first = (int) (sum ^ sum >>> Integer.SIZE);
         for (int i = 0; i < PROBES; i++) {
             int row = SETTINGS_BYTES + ((first + i) & (SERVICE_ROWS - 1)) * SERVICE_BYTES;
@@ -150,10 +182,5 @@ final class EpochImage {
         throw new IOException("The XDP program's hash table of addresses has no free slot for the virtual address "
                 + address.name() + ". Remove some addresses, or change maglev.hash_key, which"
                 + " redistributes the addresses in the table.");
-    }
-
-    /** Computes one term of the service hash. Must match {@code product} in the XDP program's hash.h. */
-    private long product(int one, int other, int secret) {
-        return Integer.toUnsignedLong(one + secrets[secret]) * Integer.toUnsignedLong(other + secrets[secret + 1]);
     }
 }

@@ -1,17 +1,22 @@
 package carousel.service.maglev.xdp.internal;
 
 import carousel.api.maglev.Backend;
+import carousel.api.maglev.BackendId;
 import carousel.api.maglev.ForwardingSettings;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
 import carousel.api.os.SystemCallException;
+import com.sun.jna.Memory;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +44,14 @@ final class KernelState implements AutoCloseable {
     private final BackendRows backends;
     private final SlotSpace slots;
     private final ConnectionTable connections;
+    private final AffinityTable affinities;
     private final CounterRows counters;
+    private final KernelFlows sharedFlows;
     private Map<Integer, String> addressNames = Map.of();
-    private Map<Integer, Member> members = Map.of();
+    private Map<Integer, BackendId> members = Map.of();
     private Runnable pendingCleanup = () -> {};
     private int[] flows = new int[0];
     private long flowsNanos;
-
-    /** Identifies a backend by its pool and its name. */
-    record Member(String pool, String backend) {}
 
     /** Loads the program with enough capacity for the state. See {@link XdpProgram} for the other parameters. */
     KernelState(
@@ -66,6 +70,9 @@ final class KernelState implements AutoCloseable {
             slots = new SlotSpace(program.memory("slots", (long) slotCount * Short.BYTES), slotCount);
             connections =
                     new ConnectionTable(program.memory("connections", (long) buckets * ConnectionTable.BUCKET_BYTES));
+            affinities = new AffinityTable(
+                    program.memory("affinities", (long) AffinityTable.buckets(buckets) * BucketTable.BUCKET_BYTES));
+            sharedFlows = new KernelFlows(connections, affinities, backends, nanoTime);
             counters = new CounterRows(
                     program.memory("counter_owners", CounterRows.ROWS * Long.BYTES),
                     row -> program.clear("service_counters", row, COUNTERS_BYTES));
@@ -87,23 +94,41 @@ final class KernelState implements AutoCloseable {
     }
 
     private static List<Pool> usedPools(ForwardingState state) {
-        return state.addresses().stream()
-                .map(VirtualAddress::pool)
-                .distinct()
-                .map(name -> pool(state, name))
-                .toList();
-    }
-
-    private static Pool pool(ForwardingState state, String name) {
-        Pool pool = state.pools().get(name);
-        if (pool == null) {
-            throw new IllegalArgumentException("There is no pool " + name + ".");
-        }
-        return pool;
+        Map<String, Pool> used = new LinkedHashMap<>();
+        state.addresses().forEach(address -> used.put(address.pool(), state.poolOf(address)));
+        return used.values().stream().filter(pool -> !pool.isTranslated()).toList();
     }
 
     XdpProgram program() {
         return program;
+    }
+
+    KernelFlows sharedFlows() {
+        return sharedFlows;
+    }
+
+    /** Copies the flows of a program that has smaller tables and the same backend rows. */
+    void growFrom(KernelState before) {
+        connections.growFrom(before.connections);
+        affinities.growFrom(before.affinities);
+    }
+
+    /** Tells the program which backends run on this host. */
+    void setLocalBackends(Predicate<InetAddress> isLocal) {
+        members.forEach((row, backend) -> backends.setLocal(row, isLocal.test(backend.address())));
+    }
+
+    /** Removes the path MTUs that have expired. The program does not check their age itself. */
+    void expirePathMtus() {
+        long now = nanoTime.getAsLong();
+        members.keySet().forEach(row -> backends.pathMtuBytes(row, now));
+    }
+
+    /** Sets the time after which the program assumes that the node has stopped. 0 means never. */
+    void attendUntil(long nanos) throws SystemCallException {
+        Memory value = new Memory(Long.BYTES);
+        value.setLong(0, nanos);
+        program.put("attended_until", 0, value);
     }
 
     /**
@@ -126,7 +151,7 @@ final class KernelState implements AutoCloseable {
         BackendRows.Change rows = backends.new Change();
         SlotSpace.Change tables = slots.new Change();
         Map<String, Integer> firstSlots = new HashMap<>();
-        Map<Integer, Member> nextMembers = new HashMap<>();
+        Map<Integer, BackendId> nextMembers = new HashMap<>();
         for (Pool pool : usedPools(state)) {
             List<Integer> poolRows = rows.of(pool, settings);
             int first = tables.place(pool.name(), pool.table(), poolRows);
@@ -136,7 +161,7 @@ final class KernelState implements AutoCloseable {
             firstSlots.put(pool.name(), first);
             for (int i = 0; i < poolRows.size(); i++) {
                 Backend backend = pool.backends().get(i);
-                nextMembers.put(poolRows.get(i), new Member(pool.name(), backend.name()));
+                nextMembers.put(poolRows.get(i), BackendId.of(pool.name(), backend));
             }
         }
         Map<String, Integer> counterRows =
@@ -144,25 +169,25 @@ final class KernelState implements AutoCloseable {
         for (int row : nextMembers.keySet()) {
             if (!backends.isUsed(row)) {
                 program.clear("ways", row, NextHops.ROW_BYTES);
+                program.put("last_ways", row, Structs.zeroed(NextHops.ROW_BYTES));
             }
         }
-        int epoch = XdpProgram.prepareEpoch(image -> {
-            image.settings(settings, buckets, nanoTime.getAsLong());
-            image.interfaces(settings.interfaces().stream()
-                    .mapToInt(LibC::if_nametoindex)
-                    .toArray());
+        int epoch = XdpProgram.prepareEpoch(memory -> {
+            EpochImage image = new EpochImage(memory, settings, buckets, nanoTime.getAsLong());
+            image.interfaces(NetworkPort.find(settings.interfaces(), problem -> {}));
             for (VirtualAddress address : state.addresses()) {
                 image.service(
                         address,
                         counterRows.getOrDefault(address.name(), 0),
                         firstSlots.getOrDefault(address.pool(), 0),
-                        pool(state, address.pool()));
+                        state.poolOf(address));
             }
             for (VirtualAddress address : state.addresses()) {
                 image.mark(address);
             }
         });
         rows.applyBeforeSwitch();
+        sharedFlows.setBackends(nextMembers);
         program.exchangeEpoch(epoch);
         pendingCleanup = () -> {
             rows.applyAfterSwitch();
@@ -185,7 +210,7 @@ final class KernelState implements AutoCloseable {
         return addressNames;
     }
 
-    Map<Integer, Member> members() {
+    Map<Integer, BackendId> members() {
         return members;
     }
 
@@ -213,6 +238,7 @@ final class KernelState implements AutoCloseable {
      * Removes the connections that have expired or whose backend is no longer in use. Returns the number that remain.
      */
     int sweep() {
+        affinities.sweep(backends::isUsed, nanoTime.getAsLong());
         return connections.sweep(backends::isUsed, nanoTime.getAsLong());
     }
 

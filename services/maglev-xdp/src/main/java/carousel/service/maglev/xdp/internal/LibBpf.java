@@ -1,6 +1,7 @@
 package carousel.service.maglev.xdp.internal;
 
 import carousel.api.os.SystemCallException;
+import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,16 @@ final class LibBpf {
 
     static native int bpf_link_update(int link, int program, @Nullable Pointer options);
 
+    static native int bpf_link_detach(int link);
+
     static native int bpf_prog_test_run_opts(int program, Pointer options);
+
+    /** Returns the first bytes of the kernel's description of a program, map or link, such as struct bpf_link_info. */
+    static Memory info(int descriptor, int bytes) throws SystemCallException {
+        Memory info = Structs.zeroed(bytes);
+        check(bpf_obj_get_info_by_fd(descriptor, info, Structs.of(bytes)));
+        return info;
+    }
 
     /** Returns the result, or throws if it is a negative errno. */
     static int check(int result) throws SystemCallException {

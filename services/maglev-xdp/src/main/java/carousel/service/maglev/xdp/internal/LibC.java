@@ -11,9 +11,9 @@ final class LibC {
     static final int ENOENT = 2;
     static final int ENOMEM = 12;
     static final int EBUSY = 16;
+    static final int EEXIST = 17;
     static final int EINVAL = 22;
     static final int ENOSYS = 38;
-    static final int ENOLINK = 67;
 
     private static final int POINTER_BYTES = 8;
 

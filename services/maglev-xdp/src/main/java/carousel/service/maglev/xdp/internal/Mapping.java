@@ -14,9 +14,11 @@ final class Mapping implements AutoCloseable {
 
     private final long address;
     private final long length;
+    private final long mapBytes;
 
     /** Maps the first bytes of a BPF map, which must have the flag {@code BPF_F_MMAPABLE}. */
     Mapping(int descriptor, long bytes) throws SystemCallException {
+        mapBytes = bytes;
         length = (bytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
         address = LibC.mmap(0, length, READ_AND_WRITE, SHARED, descriptor, 0);
         if (address == -1) {
@@ -24,9 +26,9 @@ final class Mapping implements AutoCloseable {
         }
     }
 
-    /** Returns the whole mapping, in the XDP program's byte order. */
+    /** Returns the mapped bytes, in the XDP program's byte order. */
     ByteBuffer bytes() {
-        return new Pointer(address).getByteBuffer(0, length).order(ByteOrder.LITTLE_ENDIAN);
+        return new Pointer(address).getByteBuffer(0, mapBytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     @Override

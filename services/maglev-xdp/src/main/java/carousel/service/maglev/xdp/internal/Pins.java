@@ -37,15 +37,24 @@ final class Pins {
         }
     }
 
-    /** Creates the directory for the maps and removes those of other layout versions. */
-    static Path maps(Path fileSystem, Path directory) throws IOException {
+    /** Throws an exception with the remedy unless a BPF file system is mounted there. */
+    static void requireFileSystem(Path fileSystem) throws IOException {
         if (!Files.isDirectory(fileSystem)
                 || !Files.getFileStore(fileSystem).type().equals("bpf")) {
             throw new IOException(fileSystem
                     + " is not a BPF file system, which maglev.persistent requires. Mount one with \"mount -t bpf bpf "
                     + fileSystem + "\".");
         }
-        Path maps = directory.resolve(MAPS_PREFIX + LAYOUT);
+    }
+
+    /** Returns the directory for the maps of this layout version. */
+    static Path maps(Path directory) {
+        return directory.resolve(MAPS_PREFIX + LAYOUT);
+    }
+
+    /** Creates the directory for the maps and removes those of other layout versions. */
+    static Path createMaps(Path directory) throws IOException {
+        Path maps = maps(directory);
         Files.createDirectories(maps);
         for (Path other : list(directory)) {
             if (other.getFileName().toString().startsWith(MAPS_PREFIX) && !other.equals(maps)) {

@@ -1,5 +1,6 @@
 package carousel.service.maglev.xdp.internal;
 
+import carousel.api.maglev.BackendId;
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.Verdict;
 import com.sun.jna.Memory;
@@ -26,14 +27,14 @@ final class Tracer {
             DropReason reason = Outcome.ALL.get(trace.getInt(8)).reason();
             return new Verdict.Dropped(reason == null ? DropReason.TX_ERROR : reason);
         }
-        KernelState.Member member = state.members().get(trace.getInt(16));
+        BackendId member = state.members().get(trace.getInt(16));
         String address = state.addressNames().get(trace.getInt(12));
         if (result.action() != TestRun.TX || member == null || address == null) {
             return new Verdict.Passed();
         }
         ByteBuffer sent = packet(result.frame());
         return new Verdict.Forwarded(
-                address, member.pool(), member.backend(), trace.getLong(0), trace.getInt(20) != 0, sent);
+                address, member.pool(), member.name(), trace.getLong(0), trace.getInt(20) != 0, sent);
     }
 
     /** Returns the IP packet in a frame, without Ethernet header and padding. */

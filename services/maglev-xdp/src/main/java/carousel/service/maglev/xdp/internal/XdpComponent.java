@@ -1,6 +1,7 @@
 package carousel.service.maglev.xdp.internal;
 
 import carousel.api.maglev.DataPlane;
+import carousel.api.maglev.FlowKeeper;
 import java.util.Map;
 import java.util.Timer;
 import java.util.TimerTask;
@@ -12,6 +13,9 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 
 /**
  * Registers the XDP data plane. If the kernel rejects the program, the plane reports why and the user-space plane
@@ -45,6 +49,20 @@ public final class XdpComponent {
                 },
                 SWEEP_INTERVAL_MILLIS,
                 SWEEP_INTERVAL_MILLIS);
+    }
+
+    /** Shares the flows with the user-space data plane, which takes the packets that the XDP program passes on. */
+    @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.MULTIPLE)
+    void bindPlane(DataPlane other) {
+        if (other instanceof FlowKeeper keeper) {
+            plane.connect(keeper);
+        }
+    }
+
+    void unbindPlane(DataPlane other) {
+        if (other instanceof FlowKeeper keeper) {
+            plane.disconnect(keeper);
+        }
     }
 
     /** Unregisters the data plane. With {@code maglev.persistent}, the XDP program keeps forwarding. */

@@ -1,17 +1,23 @@
 package carousel.service.maglev.xdp.internal;
 
 import carousel.api.maglev.DataPlane;
+import carousel.api.maglev.FlowKeeper;
 import carousel.api.maglev.ForwardingSettings;
 import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Verdict;
+import carousel.api.maglev.VirtualAddress;
 import carousel.api.os.SystemCallException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,11 +26,29 @@ import org.slf4j.LoggerFactory;
  * Forwards packets in the kernel, on the configured network interfaces. With {@code maglev.persistent}, forwarding
  * continues after this process exits. The next process finds the BPF objects in the directory where they are pinned,
  * and takes over without interrupting traffic.
+ *
+ * <p>If the plane cannot install a state, it detaches the program, so that no packet follows an outdated table.
  */
 public final class XdpPlane implements DataPlane, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
     private static final int MAX_BUCKETS = 1 << 22;
+
+    /** The minimum size, so that the table keeps the low bits that {@code ConnectionHash.FLOW_BITS} specifies. */
+    private static final int MIN_BUCKETS = 128;
+
+    /** The time without a call of {@link #reconcile} after which a pinned program assumes that the node has stopped. */
+    private static final long ATTENDANCE_NANOS = 3_000_000_000L;
+
+    /** The delay before a failed installation is repeated for the same interfaces. Loading the program is expensive. */
+    private static final long RETRY_NANOS = 4_000_000_000L;
+
+    /** An installation: its input, its time and its error, which is null if the program is loaded or not wanted. */
+    private record Attempt(
+            ForwardingState state,
+            List<NetworkPort> ports,
+            long nanos,
+            @Nullable String error) {}
 
     private final Path pinFileSystem;
     private final LongSupplier nanoTime;
@@ -33,6 +57,11 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     private @Nullable KernelState kernel;
     private @Nullable Attachments attachments;
     private @Nullable ForwardingSettings settings;
+    private @Nullable FlowKeeper keeper;
+    private @Nullable Attempt attempt;
+
+    /** The interfaces on which the program runs. */
+    private List<String> attached = List.of();
 
     /**
      * Creates a plane that does nothing until the first state is installed.
@@ -62,22 +91,154 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         return "xdp";
     }
 
+    /** Shares the flows with the plane that takes the packets which this one passes on. */
+    public synchronized void connect(FlowKeeper next) {
+        if (keeper != null) {
+            disconnect(keeper);
+        }
+        keeper = next;
+        if (kernel != null) {
+            next.share(kernel.sharedFlows());
+        }
+    }
+
+    /** Stops sharing flows with a plane, unless another has replaced it. */
+    public synchronized void disconnect(FlowKeeper old) {
+        if (old.equals(keeper)) {
+            if (kernel != null) {
+                old.release(kernel.sharedFlows());
+            }
+            keeper = null;
+        }
+    }
+
     @Override
     public synchronized void install(ForwardingState state) throws IOException {
+        List<String> problems = new ArrayList<>();
+        attempt = null;
+        follow(state, problems);
+        if (kernel != null && attached.isEmpty()) {
+            throw new IOException(problems.get(0));
+        }
+    }
+
+    @Override
+    public synchronized PlaneStatus reconcile(ForwardingState state) {
+        List<String> problems = new ArrayList<>();
         try {
-            if (state.addresses().isEmpty() || state.settings().interfaces().isEmpty()) {
-                detachAndUnpin(pinDirectory(state.settings()), null);
-            } else if (!updateRunningProgram(state)) {
-                loadNewProgram(state);
+            follow(state, problems);
+        } catch (IOException e) {
+            return PlaneStatus.failed(String.valueOf(e.getMessage()));
+        }
+        boolean isRunning = !attached.isEmpty();
+        return new PlaneStatus(
+                attached,
+                state.addresses().stream()
+                        .filter(address -> isRunning && !state.poolOf(address).isTranslated())
+                        .map(VirtualAddress::address)
+                        .collect(Collectors.toSet()),
+                Set.of(),
+                problems,
+                isRunning && state.settings().persistent());
+    }
+
+    /**
+     * Brings the program, its tables and its links in line with the state and the host's interfaces.
+     *
+     * @param problems receives the reason for each interface on which the program does not run
+     * @throws IOException if the program cannot run at all; it is then detached
+     */
+    private void follow(ForwardingState state, List<String> problems) throws IOException {
+        boolean isWanted =
+                !state.addresses().isEmpty() && !state.settings().interfaces().isEmpty();
+        List<NetworkPort> ports = List.of();
+        if (isWanted) {
+            loadOrUnpin(state.settings());
+            ports = NetworkPort.find(state.settings().interfaces(), problems::add);
+        }
+        long now = nanoTime.getAsLong();
+        Attempt last = attempt;
+        boolean isUnchanged =
+                last != null && last.state().equals(state) && last.ports().equals(ports);
+        if (last != null && isUnchanged && last.error() != null && now - last.nanos() < RETRY_NANOS) {
+            throw new IOException(last.error());
+        }
+        try {
+            if (last == null || !isUnchanged || last.error() != null) {
+                if (isWanted) {
+                    installTables(state, ports, problems);
+                } else {
+                    detachAndUnpin(pinDirectory(state.settings()), null);
+                }
             }
-        } catch (SystemCallException e) {
-            throw withRemedy(e);
-        } catch (FileSystemException e) {
-            throw new IOException(
+            maintain(ports, problems);
+            attempt = new Attempt(state, ports, now, null);
+        } catch (IOException | RuntimeException e) {
+            IOException failure = explained(e);
+            attempt = new Attempt(state, ports, now, String.valueOf(failure.getMessage()));
+            try {
+                detachAndUnpin(pinDirectory(state.settings()), null);
+            } catch (IOException other) {
+                failure.addSuppressed(other);
+            }
+            throw failure;
+        }
+    }
+
+    /** Loads libbpf. Without it, a program that an earlier process has pinned could never be updated. */
+    private void loadOrUnpin(ForwardingSettings wanted) throws IOException {
+        try {
+            load();
+        } catch (IOException e) {
+            Pins.remove(pinDirectory(wanted));
+            throw e;
+        }
+    }
+
+    private static IOException explained(Exception cause) {
+        if (cause instanceof SystemCallException e) {
+            return withRemedy(e);
+        }
+        if (cause instanceof FileSystemException e) {
+            return new IOException(
                     "Cannot pin the XDP program in " + e.getFile()
                             + ". Run the node as root, or create that directory for the node's user.",
                     e);
         }
+        return cause instanceof IOException e ? e : new IOException(cause.getMessage(), cause);
+    }
+
+    private void installTables(ForwardingState state, List<NetworkPort> ports, List<String> problems)
+            throws IOException {
+        if (state.settings().persistent()) {
+            Pins.requireFileSystem(pinFileSystem);
+        }
+        if (ports.isEmpty()) {
+            throw new IOException(problems.get(0));
+        }
+        if (!updateRunningProgram(state)) {
+            loadNewProgram(state);
+        }
+    }
+
+    /** Repairs the pins and links of a loaded program, and updates what changes without a new state. */
+    private void maintain(List<NetworkPort> ports, List<String> problems) throws IOException {
+        KernelState running = kernel;
+        Attachments links = attachments;
+        ForwardingSettings current = settings;
+        if (running == null || links == null || current == null) {
+            return;
+        }
+        if (current.persistent()) {
+            running.program().restorePins(Pins.maps(pinDirectory(current)));
+            running.attendUntil(nanoTime.getAsLong() + ATTENDANCE_NANOS);
+        }
+        if (keeper != null) {
+            running.setLocalBackends(keeper::isLocal);
+        }
+        running.expirePathMtus();
+        attached = links.attach(running.program().entry("maglev"), ports, problems::add);
+        running.releasePreviousState(); // only now does no earlier program use the backends' rows
     }
 
     /** Installs the forwarding state in the running XDP program. Returns false if a new program must be loaded. */
@@ -85,26 +246,13 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         ForwardingSettings before = settings;
         ForwardingSettings wanted = state.settings();
         KernelState running = kernel;
-        Attachments links = attachments;
         if (running == null
-                || links == null
                 || before == null
                 || !sharesPinDirectory(before, wanted)
-                || before.connections() != wanted.connections()) {
+                || before.connections() != wanted.connections()
+                || !running.install(state)) {
             return false;
         }
-        // Attaching may fail, so do it before the forwarding state changes.
-        links.attach(running.program().entry("maglev"), wanted.interfaces());
-        try {
-            if (!running.install(state)) {
-                return false;
-            }
-        } catch (IOException e) {
-            links.retainOnly(before.interfaces());
-            throw e;
-        }
-        running.releasePreviousState();
-        links.retainOnly(wanted.interfaces());
         settings = wanted;
         return true;
     }
@@ -113,45 +261,44 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         return one.persistent() == other.persistent() && one.device().equals(other.device());
     }
 
-    /** Loads a new program and replaces the previous one, which may belong to an earlier process. */
+    /**
+     * Loads a new program and moves the flows to it. {@link #maintain} then replaces the previous program, which may
+     * belong to an earlier process.
+     */
     private void loadNewProgram(ForwardingState state) throws IOException {
-        load();
         ForwardingSettings wanted = state.settings();
-        boolean sharesPinDirectory = settings != null && sharesPinDirectory(settings, wanted);
+        KernelState before = settings != null && sharesPinDirectory(settings, wanted) ? kernel : null;
         Path pinDirectory = pinDirectory(wanted);
-        Path maps = wanted.persistent() ? Pins.maps(pinFileSystem, pinDirectory) : null;
+        Path maps = wanted.persistent() ? Pins.createMaps(pinDirectory) : null;
         int buckets = buckets(wanted);
         if (maps != null) {
             XdpProgram.unpinIfResized(maps, buckets);
         }
-        KernelState next = new KernelState(state, buckets, nanoTime, maps, sharesPinDirectory ? kernel : null);
-        Attachments links = sharesPinDirectory && attachments != null
-                ? attachments
-                : new Attachments(maps == null ? null : pinDirectory, vethPeersReady);
+        KernelState next = new KernelState(state, buckets, nanoTime, maps, before);
         try {
             if (!next.install(state)) {
                 throw new IllegalStateException("The forwarding state does not fit into the XDP program's tables,"
                         + " although they were sized for it.");
             }
-            if (!sharesPinDirectory) {
+            if (before == null) {
                 detachAndUnpin(pinDirectory, maps); // two programs cannot share an interface
+                attachments = new Attachments(maps == null ? null : pinDirectory, vethPeersReady);
             }
-            links.attach(next.program().entry("maglev"), wanted.interfaces());
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             next.close();
-            if (!sharesPinDirectory) {
-                links.close();
-            }
             throw e;
         }
-        next.releasePreviousState();
-        if (kernel != null) {
-            kernel.close();
+        if (before != null) {
+            next.growFrom(before);
+        }
+        if (keeper != null) {
+            keeper.share(next.sharedFlows());
+        }
+        if (before != null) {
+            before.close();
         }
         kernel = next;
-        attachments = links;
         settings = wanted;
-        links.retainOnly(wanted.interfaces());
     }
 
     /** Loads libbpf on demand. A failure is retried on each call, because the library may have been installed since. */
@@ -173,7 +320,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
 
     private int buckets(ForwardingSettings of) {
         long connections = (long) of.connections() * Integer.highestOneBit(Math.max(1, 2 * processors - 1));
-        return (int) Math.min(MAX_BUCKETS, Math.max(1, connections / ConnectionTable.CONNECTIONS_PER_BUCKET));
+        return (int) Math.min(MAX_BUCKETS, Math.max(MIN_BUCKETS, connections / ConnectionTable.CONNECTIONS_PER_BUCKET));
     }
 
     /**
@@ -184,10 +331,13 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
      */
     private void detachAndUnpin(Path next, @Nullable Path pinned) throws IOException {
         Path before = settings == null ? next : pinDirectory(settings);
-        if (attachments != null) {
-            attachments.retainOnly(List.of());
+        try {
+            if (attachments != null) {
+                attachments.retainOnly(List.of());
+            }
+        } finally {
+            unload();
         }
-        close();
         if (!before.equals(next)) {
             Pins.remove(before);
         }
@@ -208,7 +358,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
 
     @Override
     public synchronized boolean isForwarding() {
-        return kernel != null;
+        return !attached.isEmpty();
     }
 
     @Override
@@ -224,14 +374,14 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     @Override
     public synchronized Verdict trace(ByteBuffer packet) {
         try {
-            return kernel == null ? new Verdict.Passed() : Tracer.trace(kernel, packet);
+            return kernel == null || attached.isEmpty() ? new Verdict.Passed() : Tracer.trace(kernel, packet);
         } catch (IOException e) {
             LOG.warn("Cannot trace the packet through the XDP program: {}", e.getMessage());
             return new Verdict.Passed();
         }
     }
 
-    /** Removes expired connections. Call about every ten minutes, and at least every half hour. */
+    /** Removes expired connections. Call about every ten minutes, and at least every twenty. */
     public synchronized void sweep() {
         if (kernel != null) {
             kernel.sweep();
@@ -241,13 +391,22 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     /** Releases the XDP program. With {@code maglev.persistent}, it keeps forwarding in the kernel. */
     @Override
     public synchronized void close() {
+        unload();
+        attempt = null;
+    }
+
+    private void unload() {
         if (attachments != null) {
             attachments.close();
         }
         if (kernel != null) {
+            if (keeper != null) {
+                keeper.release(kernel.sharedFlows());
+            }
             kernel.close();
         }
         attachments = null;
+        attached = List.of();
         kernel = null;
         settings = null;
     }

@@ -18,9 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class XdpProgram implements AutoCloseable {
     private static final String CONNECTIONS = "connections";
 
+    private static final String AFFINITIES = "affinities";
+
     /** The maps that outlive a program and are reused by the next one. */
-    private static final List<String> PERSISTENT_MAPS =
-            List.of("backends", "ways", CONNECTIONS, "service_counters", "counter_owners", "outcomes");
+    private static final List<String> PERSISTENT_MAPS = List.of(
+            "backends", "ways", "last_ways", CONNECTIONS, AFFINITIES, "service_counters", "counter_owners", "outcomes");
 
     private static final String OBJECT = "/maglev.bpf.o";
     private static final int SLOTS_PER_ROW = 4;
@@ -55,12 +57,14 @@ final class XdpProgram implements AutoCloseable {
         try {
             LibBpf.check(LibBpf.bpf_map__set_max_entries(find(CONNECTIONS), buckets));
             LibBpf.check(LibBpf.bpf_map__set_max_entries(find("all_shown_flows"), buckets));
+            LibBpf.check(LibBpf.bpf_map__set_max_entries(find(AFFINITIES), AffinityTable.buckets(buckets)));
             LibBpf.check(LibBpf.bpf_map__set_max_entries(find("slots"), slots / SLOTS_PER_ROW));
             for (String map : PERSISTENT_MAPS) {
                 if (pins != null) {
                     LibBpf.check(LibBpf.bpf_map__set_pin_path(
                             find(map), pins.resolve(map).toString()));
-                } else if (before != null && (buckets == before.buckets || !map.equals(CONNECTIONS))) {
+                } else if (before != null
+                        && (buckets == before.buckets || !(map.equals(CONNECTIONS) || map.equals(AFFINITIES)))) {
                     LibBpf.check(LibBpf.bpf_map__reuse_fd(find(map), before.map(map)));
                 }
             }
@@ -74,21 +78,34 @@ final class XdpProgram implements AutoCloseable {
         }
     }
 
-    /**
-     * Removes the pinned connection table if its size is not {@code buckets}, because the program cannot reuse it.
-     * Losing its entries does little harm: consistent hashing still sends nearly all flows to their previous backends.
-     */
+    /** Removes the pinned tables that do not fit a connection table of this size, because they cannot be reused. */
     static void unpinIfResized(Path pins, int buckets) throws IOException {
-        Path pin = pins.resolve(CONNECTIONS);
+        unpinUnlessSized(pins.resolve(CONNECTIONS), buckets);
+        unpinUnlessSized(pins.resolve(AFFINITIES), AffinityTable.buckets(buckets));
+    }
+
+    private static void unpinUnlessSized(Path pin, int entries) throws IOException {
         int map = LibBpf.bpf_obj_get(pin.toString());
         if (map < 0) {
             return;
         }
-        Memory info = Structs.zeroed(INFO_BYTES);
-        int result = LibBpf.bpf_obj_get_info_by_fd(map, info, Structs.of(INFO_BYTES));
-        LibC.close(map);
-        if (result < 0 || info.getInt(ENTRIES_IN_INFO) != buckets) {
-            Files.delete(pin);
+        try {
+            if (LibBpf.info(map, INFO_BYTES).getInt(ENTRIES_IN_INFO) != entries) {
+                Files.delete(pin);
+            }
+        } finally {
+            LibC.close(map);
+        }
+    }
+
+    /** Pins the persistent maps whose files have been deleted. */
+    void restorePins(Path pins) throws IOException {
+        for (String name : PERSISTENT_MAPS) {
+            Path pin = pins.resolve(name);
+            if (Files.notExists(pin)) {
+                Files.createDirectories(pins);
+                LibBpf.check(LibBpf.bpf_obj_pin(map(name), pin.toString()));
+            }
         }
     }
 
@@ -131,7 +148,7 @@ final class XdpProgram implements AutoCloseable {
         options.setInt(28, MMAPABLE);
         int map = LibBpf.check(LibBpf.bpf_map_create(ARRAY, "epoch", Integer.BYTES, EpochImage.BYTES, 1, options));
         try (Mapping memory = new Mapping(map, EpochImage.BYTES)) {
-            next.write(new EpochImage(memory.bytes()));
+            next.write(memory.bytes());
             return map;
         } catch (IOException e) {
             LibC.close(map);
@@ -149,7 +166,7 @@ final class XdpProgram implements AutoCloseable {
     }
 
     interface Epoch {
-        void write(EpochImage image) throws IOException;
+        void write(ByteBuffer image) throws IOException;
     }
 
     void put(String map, int key, Memory value) throws SystemCallException {

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.Backend.State;
+import carousel.api.maglev.SharedFlows.Phase;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -44,5 +47,19 @@ class ConnectionTableTest {
         int row = kernel.state.members().keySet().iterator().next();
         assertEquals(1, kernel.connections.sweep(used -> true, System.nanoTime()));
         assertEquals(0, kernel.connections.sweep(used -> used != row, System.nanoTime()));
+    }
+
+    @Test
+    void keepsFlowsWhenItGrows() {
+        ConnectionTable small = new ConnectionTable(ByteBuffer.allocateDirect(128 * BucketTable.BUCKET_BYTES));
+        ConnectionTable large = new ConnectionTable(ByteBuffer.allocateDirect(1024 * BucketTable.BUCKET_BYTES));
+        long[] keys = new Random(1).longs(100).toArray();
+        for (int row = 0; row < keys.length; row++) {
+            small.put(keys[row], row + 1, Phase.OPEN, 900, 0);
+        }
+        large.growFrom(small);
+        for (int row = 0; row < keys.length; row++) {
+            assertEquals(row + 1, BucketTable.row(large.find(keys[row], 0)));
+        }
     }
 }

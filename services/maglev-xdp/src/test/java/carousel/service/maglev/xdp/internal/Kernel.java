@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.SharedFlows.Phase;
 import carousel.api.os.SystemCallException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,11 +27,14 @@ final class Kernel {
     final KernelState state;
     final ConnectionTable connections;
     private final ByteBuffer table;
+    private final AffinityTable affinities;
 
     private Kernel(KernelState state, int buckets) throws IOException {
         this.state = state;
         table = state.program().memory("connections", (long) buckets * ConnectionTable.BUCKET_BYTES);
         connections = new ConnectionTable(table);
+        affinities = new AffinityTable(
+                state.program().memory("affinities", (long) AffinityTable.buckets(buckets) * BucketTable.BUCKET_BYTES));
     }
 
     /** Returns the program with this state. Skips the test if BPF programs cannot be loaded. */
@@ -70,6 +74,8 @@ final class Kernel {
     private void forget() throws IOException {
         XdpProgram program = state.program();
         assertEquals(0, connections.sweep(row -> false, System.nanoTime()), "connections that are left");
+        assertEquals(0, affinities.sweep(row -> false, System.nanoTime()), "affinities that are left");
+        state.setLocalBackends(address -> false);
         for (int row : state.members().keySet()) {
             program.clear("ways", row, NextHops.ROW_BYTES);
         }
@@ -81,6 +87,12 @@ final class Kernel {
             program.clear("outcomes", row, Long.BYTES);
         }
         program.clear("processors", 0, PROCESSOR_BYTES);
+    }
+
+    /** Moves the expiry of all affinities into the past. */
+    void expireAffinities() {
+        long now = System.nanoTime();
+        affinities.forEach(now, (key, entry) -> affinities.put(key, BucketTable.row(entry), Phase.DATAGRAM, -3, now));
     }
 
     /** Ages all flows. Their timestamps are in units of 2^32 ns. */

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.maglev.Affinity;
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.Backend.State;
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Verdict;
+import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.FlowKey;
 import carousel.service.maglev.internal.plane.MemoryPlane;
 import java.io.IOException;
@@ -154,13 +156,15 @@ class OracleTest {
         int flow = random.nextInt(FLOWS);
         int[] flags = {Packets.SYN, Packets.ACK, Packets.ACK, Packets.ACK, Packets.FIN | Packets.ACK, Packets.RST};
         int flag = flags[random.nextInt(flags.length)];
-        ByteBuffer packet = switch (flow % 8) {
+        ByteBuffer packet = switch (flow % 10) {
             case 0 -> Packets.tcp("10.9.1." + flow % 7, flow, States.WEB, 80, flag);
             case 1 -> Packets.udp("10.9.1." + flow % 7, flow, States.WEB, 53, random.nextInt(30));
             case 2 -> Packets.tcp("10.9.1." + flow % 7, flow, States.WEB, 8080, flag);
             case 3 -> Packets.udp("2001:db8::" + flow % 7, flow, States.WEB6, 53, random.nextInt(30));
             case 4 -> Packets.udp("10.9.1." + flow % 7, flow, States.WEB, 123, random.nextInt(30));
             case 5 -> Packets.udp("2001:db8::" + flow % 7, flow, States.WEB6, 123, random.nextInt(30));
+            case 6 -> Packets.tcp("10.9.1." + flow % 7, flow, States.WEB, 8443, flag);
+            case 7 -> Packets.tcp("2001:db8::" + flow % 7, flow, States.WEB6, 8443, flag);
             default -> Packets.tcp("2001:db8::" + flow % 7, flow, States.WEB6, 443, flag);
         };
         if (random.nextBoolean()) {
@@ -178,6 +182,20 @@ class OracleTest {
         return ByteBuffer.allocate(length).put(0, packet, 0, length);
     }
 
+    private static VirtualAddress withAffinity(String name, String address, int prefixLength) {
+        return new VirtualAddress(
+                name,
+                Packets.address(address),
+                6,
+                8443,
+                "all",
+                FlowKey.FIVE_TUPLE,
+                true,
+                true,
+                VirtualAddress.Echo.FORWARD,
+                new Affinity(3600, prefixLength));
+    }
+
     private ForwardingState state() {
         States states = new States()
                 .address("web", States.WEB, 6, 80, "all", FlowKey.FIVE_TUPLE)
@@ -186,7 +204,9 @@ class OracleTest {
                 .address("time", States.WEB, 17, 123, "all", FlowKey.FIVE_TUPLE)
                 .address("time6", States.WEB6, 17, 123, "some", FlowKey.FIVE_TUPLE)
                 .address("web6", States.WEB6, 6, 443, "all", FlowKey.FIVE_TUPLE)
-                .address("dns6", States.WEB6, 17, 53, "some", FlowKey.SOURCE);
+                .address("dns6", States.WEB6, 17, 53, "some", FlowKey.SOURCE)
+                .address(withAffinity("shop", States.WEB, 30))
+                .address(withAffinity("shop6", States.WEB6, 127));
         states.connections = 1 << 18; // so that neither connection table fills up
         states.newFlowsPerSecond = Integer.MAX_VALUE;
         for (String pool : List.of("all", "some")) {

@@ -41,8 +41,7 @@ class PinsTest {
 
     @Test
     void explainsHowToMountBpfFileSystem() {
-        IOException failure =
-                assertThrows(IOException.class, () -> Pins.maps(directory, Pins.directory(directory, "maglev")));
+        IOException failure = assertThrows(IOException.class, () -> Pins.requireFileSystem(directory));
         assertEquals(
                 directory
                         + " is not a BPF file system, which maglev.persistent requires. Mount one with \"mount -t bpf bpf "

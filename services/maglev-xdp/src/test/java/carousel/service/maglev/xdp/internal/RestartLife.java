@@ -30,7 +30,7 @@ final class RestartLife {
         if (System.in.read() < 0) {
             return;
         }
-        System.out.println("driver " + InterfaceDriver.of("balancer"));
+        System.out.println("driver " + NetworkPort.driver("balancer"));
         System.out.println("counted " + plane.counters().get("vip.dns.packets"));
         System.out.println("ways " + route(plane, 53) + " " + route(plane, 54));
         states.interfaces = List.of();

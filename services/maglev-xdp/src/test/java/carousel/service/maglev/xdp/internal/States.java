@@ -32,6 +32,8 @@ final class States {
     private final Map<String, String> lastResorts = new TreeMap<>();
     int newFlowsPerSecond = 125_000;
     int connections = 1024;
+    int mtuBytes = 1500;
+    boolean hasTunnels = true;
     String device = "carousel-test";
     List<String> interfaces = List.of();
     boolean persistent;
@@ -101,10 +103,10 @@ final class States {
     ForwardingState build() {
         ForwardingSettings settings = new ForwardingSettings(
                 HashKey.parse("000102030405060708090a0b0c0d0e0f"),
-                (Inet4Address) Packets.address("10.99.0.1"),
-                (Inet6Address) Packets.address("2001:db8:99::1"),
+                hasTunnels ? (Inet4Address) Packets.address("10.99.0.1") : null,
+                hasTunnels ? (Inet6Address) Packets.address("2001:db8:99::1") : null,
                 6080,
-                1500,
+                mtuBytes,
                 newFlowsPerSecond,
                 connections,
                 device,
