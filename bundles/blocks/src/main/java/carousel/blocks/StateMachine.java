@@ -12,8 +12,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  * <p>Implementations must be deterministic: use only the state and the arguments, and no clocks, random numbers or
  * local settings. Calls are serialized. Synchronize any reads from other threads.
  *
- * <p>Methods must return quickly and must not wait for the result of a command. A blocked call stops this member, and
- * stops all members after the next membership change.
+ * <p>Methods run on a thread of their own, with no lock held. A call that blocks delays only this member, so it must
+ * not wait for the result of a command. An {@link Error}, or an exception from {@link #load}, {@link #membersChanged} or
+ * {@link #availabilityChanged}, makes this member leave the group. The other members continue.
  */
 @ConsumerType
 public interface StateMachine {
@@ -23,15 +24,16 @@ public interface StateMachine {
      *
      * @param sender the member that submitted the command
      * @param stamp a number that increases with each change of the state. It keeps increasing after a restart of all
-     *     members, provided that the nodes keep their state directories
+     *     members, provided that the clocks do not go back
      * @param bytes the command, read-only
      * @return the result for the sender
      */
     byte[] apply(GroupMember sender, long stamp, ByteBuffer bytes);
 
     /**
-     * Reports the current members after each change of the group or the ring, provided that they form a majority. All
-     * members get this call at the same position between commands.
+     * Reports the current members after each change, provided that a majority is available. All members get this call
+     * at the same position between commands. A member that restarts with the same process id is absent from one call
+     * before it appears again.
      *
      * @param members the members, in ascending order
      * @param stamp as for {@link #apply}
@@ -45,12 +47,15 @@ public interface StateMachine {
      */
     default void availabilityChanged(boolean available) {}
 
-    /** Serializes the whole state for a member that lacks it. Must not throw, or commands stall on all members. */
+    /**
+     * Serializes the whole state for a member that lacks it. If this method throws, that member turns to another one. It
+     * is also called once for the initial state.
+     */
     byte[] save();
 
     /**
      * Replaces the whole state with the result of another member's {@link #save}. Called when this member has joined or
-     * has fallen behind. Must not throw, or this member does not become ready.
+     * has fallen behind.
      */
     void load(byte[] saved);
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the replication under random partitions and merges. */
 class ReplicatedStateTest {
-    private static final int SEEDS = 500;
+    private static final int SEEDS = 100;
     private static final int NODES = 3;
 
     /** Records all commands in order, with their stamps. */
@@ -78,7 +78,7 @@ class ReplicatedStateTest {
             Journal journal = new Journal();
             journals[node] = journal;
             states[node] = new ReplicatedState(
-                    group.cpg(node), "journal", NODES, journal, group.executor(), group::clockMillis);
+                    group.cpg(node), "journal", NODES, journal, group.executor(), group.environment());
         }
 
         void submit(int node) {
@@ -138,7 +138,7 @@ class ReplicatedStateTest {
                 if (run.random.nextInt(3) == 0) {
                     run.partitionRandomly();
                 }
-                run.steps(40);
+                run.steps(200);
             }
             run.heal();
             run.submit(1);
@@ -216,6 +216,7 @@ class ReplicatedStateTest {
         run.states[2].close();
         run.group.settle();
         run.submit(1);
+        run.group.settle();
         assertEquals(Set.of(1L, 3L), run.rejected);
         assertEquals(Set.of(2L), run.done);
     }

@@ -11,6 +11,7 @@ import carousel.api.cpg.GroupName;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
 import carousel.api.totem.RingId;
+import carousel.blocks.internal.replication.Environment;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -32,7 +34,7 @@ import java.util.stream.Collectors;
  * members send, how far each member has got, and which of a failed ring's last messages each partition receives. As in
  * Totem, a partition may receive its own members' messages after a gap.
  */
-final class SimulatedGroup {
+public final class SimulatedGroup {
     private static final int RING_STEP = 4;
 
     /** An entry in a ring's total order. */
@@ -68,10 +70,12 @@ final class SimulatedGroup {
     private List<Ring> rings;
     private final List<Runnable> tasks = new ArrayList<>();
     private int lastProcess = 100;
-    private long clockMillis = 1_800_000_000_000L;
+    private double lossProbability;
+    private final SimulatedThreads threads;
 
-    SimulatedGroup(long seed, int nodes) {
+    public SimulatedGroup(long seed, int nodes) {
         random = new Random(seed);
+        threads = new SimulatedThreads(random);
         Set<Integer> all = new TreeSet<>();
         for (int node = 1; node <= nodes; node++) {
             all.add(node);
@@ -80,17 +84,45 @@ final class SimulatedGroup {
     }
 
     /** Returns a node's service. Each join simulates a separate process. */
-    Cpg cpg(int node) {
-        return new Node(node);
+    public Cpg cpg(int node) {
+        return new Node(node, () -> ++lastProcess);
     }
 
-    /** Returns the simulated time, which advances with each step. */
-    long clockMillis() {
-        return clockMillis;
+    /** Returns the service of a node whose process always has the same id, as in a container. */
+    public Cpg cpg(int node, int processId) {
+        return new Node(node, () -> processId);
+    }
+
+    /** Returns the simulated time. It passes only in {@link #advance}. */
+    public long clockMillis() {
+        return threads.clockMillis();
+    }
+
+    /** Returns the threads and timers of a process with a heap of 256 MiB. */
+    public Environment environment() {
+        return threads.newProcess(256 << 20);
+    }
+
+    /** Returns the threads and timers of all processes. */
+    public SimulatedThreads threads() {
+        return threads;
+    }
+
+    /** Lets time pass, and runs all actions that are pending or become due. */
+    public void advance(long millis) {
+        long endMillis = clockMillis() + millis;
+        do {
+            settle();
+        } while (threads.runNextTimer(endMillis));
+    }
+
+    /** Makes each member miss this share of the other members' messages, which the real service never does. */
+    public void loseMessages(double probability) {
+        lossProbability = probability;
     }
 
     /** Returns an executor that runs tasks in later steps, in random order. */
-    Executor executor() {
+    public Executor executor() {
         return tasks::add;
     }
 
@@ -102,8 +134,7 @@ final class SimulatedGroup {
     }
 
     /** Runs one randomly chosen pending action. Returns false if there is none. */
-    boolean step() {
-        clockMillis++;
+    public boolean step() {
         List<Runnable> possible = new ArrayList<>();
         for (Session session : sessions) {
             Ring ring = ring(session.node);
@@ -117,6 +148,7 @@ final class SimulatedGroup {
                 possible.add(() -> session.calls.remove().run());
             }
         }
+        threads.addRunnable(possible);
         if (!tasks.isEmpty()) {
             possible.add(() -> tasks.remove(random.nextInt(tasks.size())).run());
         }
@@ -128,7 +160,7 @@ final class SimulatedGroup {
     }
 
     /** Runs steps until no action is pending. */
-    void settle() {
+    public void settle() {
         for (int i = 0; step(); i++) {
             if (i > 1_000_000) {
                 throw new AssertionError("The group is still active after a million steps");
@@ -137,7 +169,7 @@ final class SimulatedGroup {
     }
 
     /** Replaces the current rings with the given partitions, in one step. */
-    void change(Collection<Set<Integer>> partitions) {
+    public void change(Collection<Set<Integer>> partitions) {
         List<Ring> before = rings;
         List<Ring> after = new ArrayList<>();
         for (Set<Integer> partition : partitions) {
@@ -163,7 +195,7 @@ final class SimulatedGroup {
     }
 
     /** Runs some steps, and sometimes partitions or heals a group of three nodes. */
-    void stepWithRandomPartitions(Random source) {
+    public void stepWithRandomPartitions(Random source) {
         List<List<Set<Integer>>> layouts = List.of(
                 List.of(Set.of(1, 2, 3)),
                 List.of(Set.of(1), Set.of(2, 3)),
@@ -198,7 +230,7 @@ final class SimulatedGroup {
     }
 
     /** Kills a node's processes. The other members see them leave in the ring's order. */
-    void kill(int node) {
+    public void kill(int node) {
         for (Session session : List.copyOf(sessions)) {
             if (session.node == node) {
                 sessions.remove(session);
@@ -209,14 +241,16 @@ final class SimulatedGroup {
 
     private final class Node implements Cpg {
         private final int node;
+        private final IntSupplier processIds;
 
-        Node(int node) {
+        Node(int node, IntSupplier processIds) {
+            this.processIds = processIds;
             this.node = node;
         }
 
         @Override
         public CpgSession join(JoinRequest request, GroupListener listener) {
-            Session session = new Session(node, ++lastProcess, listener);
+            Session session = new Session(node, processIds.getAsInt(), listener);
             sessions.add(session);
             session.deliveredCount = ring(node).order.size();
             session.unsent.add(new Event(session, Kind.JOIN, ByteBuffer.allocate(0)));
@@ -251,6 +285,7 @@ final class SimulatedGroup {
         int deliveredCount;
 
         boolean joined;
+        boolean isClosed;
 
         Session(int node, int process, GroupListener listener) {
             this.node = node;
@@ -283,8 +318,11 @@ final class SimulatedGroup {
                     }
                     joined = event.sender() != this;
                 }
-                case MESSAGE ->
-                    calls.add(() -> listener.delivered(sender, event.bytes().asReadOnlyBuffer()));
+                case MESSAGE -> {
+                    if (event.sender() == this || lossProbability == 0 || random.nextDouble() >= lossProbability) {
+                        calls.add(() -> listener.delivered(sender, event.bytes().asReadOnlyBuffer()));
+                    }
+                }
             }
         }
 
@@ -354,7 +392,9 @@ final class SimulatedGroup {
             ByteBuffer copy = ByteBuffer.allocate(message.remaining())
                     .put(message.duplicate())
                     .flip();
-            unsent.add(new Event(this, Kind.MESSAGE, copy));
+            if (!isClosed) {
+                unsent.add(new Event(this, Kind.MESSAGE, copy));
+            }
             return CompletableFuture.completedFuture(null);
         }
 
@@ -365,7 +405,10 @@ final class SimulatedGroup {
 
         @Override
         public void close() {
-            unsent.add(new Event(this, Kind.LEAVE, ByteBuffer.allocate(0)));
+            if (!isClosed) {
+                isClosed = true;
+                unsent.add(new Event(this, Kind.LEAVE, ByteBuffer.allocate(0)));
+            }
         }
 
         @Override

@@ -32,6 +32,14 @@ public record Voters(int count, List<Integer> nodes) {
         return count / 2 + 1;
     }
 
+    void write(Encoder out) {
+        out.putInt(count).putList(nodes, (node, to) -> to.putInt(node));
+    }
+
+    static Voters read(Decoder in) {
+        return new Voters(in.getInt(), List.copyOf(in.getList(Decoder::getInt)));
+    }
+
     @Override
     public String toString() {
         return nodes.isEmpty() ? "the size " + count : "the voters " + nodes;

@@ -1,0 +1,542 @@
+package carousel.blocks.internal.replication;
+
+import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.replication.Message.Chunk;
+import carousel.blocks.internal.replication.Message.Continue;
+import carousel.blocks.internal.replication.Message.Pull;
+import carousel.blocks.internal.replication.Message.Read;
+import carousel.blocks.internal.replication.Message.ReadReply;
+import carousel.blocks.internal.replication.Message.Report;
+import carousel.blocks.internal.replication.Peers.Peer;
+import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.ReplicationException.Kind;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One member of a replicated group: it receives the group's events and the application's operations, and tracks whether
+ * the member is available. It owns no thread and reads time only from its {@link Environment}. All methods except
+ * {@link #status} and {@link #isReady} run on the protocol thread, and {@link #flush} follows each batch of calls.
+ */
+final class Engine implements Consensus.Listener {
+    static final int TICKS_PER_SECOND = 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
+
+    /** How long a new member may take to send its report before it is reported as silent. */
+    private static final int REPORT_TICKS = 5 * TICKS_PER_SECOND;
+
+    private final ReplicaSettings settings;
+    private final Environment environment;
+    private final Consensus consensus;
+    private final Roles roles;
+    private final Commands commands;
+    private final ReadBarriers barriers;
+    private final VoterChanges voterChanges;
+    private final StatusPublisher publisher;
+    private final Runnable onClosed;
+
+    /** The protocol of release 0.2.0. It ends when this member first belongs to a lineage. */
+    private @Nullable Release02Protocol earlierProtocol;
+
+    /** The operations that have a deadline, oldest first. */
+    private final Deque<Operation<?>> operations = new ArrayDeque<>();
+
+    private final List<Operation<Void>> awaitingReady = new ArrayList<>();
+
+    /** The calls of {@link #awaitReady} that only wait for the state machine. They fail if the member stops first. */
+    private final List<Operation<Void>> completingReady = new ArrayList<>();
+
+    private final List<Operation<Void>> awaitingContinuation = new ArrayList<>();
+
+    /** This member while it is available, and otherwise null. */
+    private @Nullable Member self;
+
+    /** Identifies the read barrier that makes this member available, or is null if there is none. */
+    private @Nullable Object activation;
+
+    private Diagnosis diagnosis = Diagnosis.STARTING;
+    private boolean hasJoined;
+    private boolean wasOverloaded;
+    private boolean isTickScheduled;
+    private int ticksSinceMembershipChange;
+    private int ticksSinceReport;
+    private int ticks;
+
+    /**
+     * @param wholeState lets the member take part in a group of release 0.2.0, or is null
+     * @param onClosed runs when the member has stopped and has closed its store
+     */
+    Engine(
+            ReplicaSettings settings,
+            Machine machine,
+            @Nullable WholeState wholeState,
+            Environment environment,
+            Host host,
+            Runnable onClosed) {
+        this.settings = settings;
+        this.environment = environment;
+        this.onClosed = onClosed;
+        consensus = new Consensus(settings, machine, environment, host, this);
+        roles = new Roles(consensus);
+        commands = new Commands(consensus);
+        barriers = new ReadBarriers(consensus);
+        voterChanges = new VoterChanges(consensus);
+        publisher = new StatusPublisher(consensus);
+        earlierProtocol = wholeState == null ? null : new Release02Protocol(consensus, commands, wholeState);
+    }
+
+    void start() {
+        consensus.disk.load(consensus.applier, loaded -> {
+            consensus.start(loaded);
+            consensus.requestReview();
+        });
+    }
+
+    ReplicaStatus status(int pendingOperations) {
+        return publisher.status(pendingOperations);
+    }
+
+    boolean isReady() {
+        return publisher.state() == State.AVAILABLE && consensus.applier.isAvailable();
+    }
+
+    boolean hasStopped() {
+        return diagnosis.state().isFinal();
+    }
+
+    // ---- Operations of the application
+
+    private boolean accept(Operation<?> operation) {
+        if (diagnosis.rejectsOperations()) {
+            operation.giveUp(diagnosis.state(), diagnosis.reason());
+            return false;
+        }
+        operations.add(operation);
+        return true;
+    }
+
+    void submit(byte[] command, Operation<byte[]> operation) {
+        if (accept(operation)) {
+            commands.add(new Commands.Pending(command, operation));
+        }
+    }
+
+    void readBarrier(Operation<Void> operation) {
+        if (accept(operation)) {
+            barriers.add(operation::isDone, () -> consensus.applier.run(() -> operation.complete(null)));
+        }
+    }
+
+    void changeVoters(int node, boolean isAddition, Operation<Void> operation) {
+        if (accept(operation)) {
+            barriers.add(operation::isDone, () -> voterChanges.add(node, isAddition, operation));
+        }
+    }
+
+    void awaitReady(Operation<Void> operation) {
+        if (hasStopped()) {
+            operation.fail(new ReplicationException(Kind.NOT_APPLIED, diagnosis.state(), diagnosis.reason()));
+            return;
+        }
+        awaitingReady.removeIf(waiting -> waiting.future.isDone());
+        awaitingReady.add(operation);
+        consensus.requestReview();
+    }
+
+    void continueAfterLoss(Operation<Void> operation) {
+        Voters voters = consensus.configuration().isNone()
+                ? settings.voters()
+                : consensus.configuration().voters();
+        long nodes = consensus.peers.countNodes(voters);
+        if (hasStopped() || diagnosis.state() == State.CONFLICT) {
+            operation.giveUp(diagnosis.state(), diagnosis.reason());
+        } else if (!roles.hasLeader() && voters.count() > 0 && nodes < voters.majority()) {
+            operation.fail(new ReplicationException(
+                    Kind.INVALID,
+                    diagnosis.state(),
+                    "The group has " + voters + ", but members run on only " + nodes + " of those nodes. Start "
+                            + voters.majority() + " of them, with or without their data, and try again."));
+        } else {
+            operation.outcome = Kind.OUTCOME_UNKNOWN;
+            operations.add(operation);
+            awaitingContinuation.add(operation);
+            requestContinuation();
+            consensus.requestReview();
+        }
+    }
+
+    private void requestContinuation() {
+        awaitingContinuation.removeIf(Operation::isDone);
+        if (!awaitingContinuation.isEmpty() && diagnosis.rejectsOperations()) {
+            consensus.send(new Continue());
+        }
+    }
+
+    // ---- Events of the process group
+
+    void membershipChanged(GroupMember address, List<GroupMember> members) {
+        consensus.address = address;
+        consensus.peers.membershipChanged(members.contains(address) ? members : List.of());
+        hasJoined = true;
+        ticksSinceMembershipChange = 0;
+        groupChanged();
+        // Review now: a later event of the same batch could hide that the majority was lost.
+        if (self != null && !consensus.hasMajority()) {
+            deactivate();
+        }
+    }
+
+    void ringChanged(long sequence) {
+        consensus.ringSequence = sequence;
+        groupChanged();
+    }
+
+    private void groupChanged() {
+        consensus.outbox.reset();
+        roles.membershipChanged();
+        barriers.restart();
+        consensus.requestReview();
+        if (earlierProtocol != null) {
+            earlierProtocol.groupChanged();
+        }
+    }
+
+    /** Handles the failure to send a message, or a message that was dropped because too many were queued. */
+    void messageLost(boolean wasOwn) {
+        if (wasOwn) {
+            consensus.outbox.reset();
+            roles.membershipChanged();
+        }
+        roles.resynchronize();
+        consensus.requestReview();
+    }
+
+    void delivered(GroupMember from, ByteBuffer bytes) {
+        Envelope envelope = Envelope.decode(bytes);
+        if (envelope == null) {
+            if (earlierProtocol != null && consensus.lineage().isNone()) {
+                earlierProtocol.delivered(from, bytes);
+            }
+            return;
+        }
+        Message message = envelope.message();
+        if (from.equals(consensus.address)) {
+            consensus.outbox.delivered(message.type());
+        }
+        if (message instanceof Report report) {
+            ticksSinceReport = 0;
+            roles.reported(new Peer(from, envelope.lineage(), envelope.term(), report));
+            if (report.isLeader() && consensus.identity() != 0) {
+                reviewLineage(); // The leader's next messages must already find this member in its lineage.
+            }
+        }
+        if (hasStopped() || consensus.identity() == 0 || roles.handleElection(envelope)) {
+            return;
+        }
+        if (envelope.lineage().isNone() || !envelope.lineage().equals(consensus.lineage())) {
+            return;
+        }
+        if (envelope.term() > consensus.term()) {
+            consensus.enterTerm(envelope.term(), () -> {});
+        }
+        if (message instanceof Chunk || message instanceof Pull) {
+            roles.handleTransfer(from, message);
+        } else if (envelope.term() == consensus.term()) {
+            if (message instanceof Read read) {
+                barriers.requested(read);
+            } else if (message instanceof ReadReply reply) {
+                barriers.replied(reply);
+            } else {
+                roles.handle(from, message);
+            }
+        }
+    }
+
+    // ---- Events of the log
+
+    @Override
+    public void termChanged() {
+        roles.termChanged();
+        barriers.restart();
+        commands.resend();
+        voterChanges.resend();
+    }
+
+    @Override
+    public @Nullable Operation<byte[]> ownCommandCommitted(long number) {
+        return commands.committed(number);
+    }
+
+    @Override
+    public void sessionsChanged() {
+        commands.sessionsChanged();
+        Ledger.Session session = session();
+        if (self != null && (session == null || !session.member.equals(self))) {
+            deactivate();
+        }
+    }
+
+    private Ledger.@Nullable Session session() {
+        Ledger.Session session = consensus.ledger().session(consensus.process);
+        return session != null && session.member.address().equals(consensus.address) ? session : null;
+    }
+
+    // ---- Progress
+
+    /** Sends, stores and applies whatever the preceding calls have made possible. */
+    void flush() {
+        do {
+            if (consensus.isOverloaded() != wasOverloaded) {
+                wasOverloaded = !wasOverloaded;
+                publisher.overloadChanged(wasOverloaded);
+                consensus.requestReview();
+            }
+            while (!hasStopped() && consensus.takeReviewRequest()) {
+                review();
+            }
+            if (hasStopped()) {
+                return;
+            }
+            Ledger.Session session = session();
+            if (self != null && session != null && roles.hasLeader()) {
+                commands.flush(session, roles.isLeader());
+            } else if (earlierProtocol != null) {
+                earlierProtocol.flush();
+            }
+            roles.flush();
+            consensus.syncAndAcknowledge();
+            barriers.flush(roles.hasLeader(), roles.isLeader());
+        } while (consensus.commitAcknowledged() || consensus.isReviewRequested());
+        consensus.disk.compactIfDue(consensus.ledger(), consensus.applier);
+        consensus.applier.flush(consensus.commitIndex());
+        publisher.updateCounters();
+        while (!operations.isEmpty() && operations.element().isDone()) {
+            operations.remove();
+        }
+        scheduleTick();
+    }
+
+    private void review() {
+        boolean isMember = !consensus.peers.addresses().isEmpty();
+        if (consensus.identity() != 0 && isMember) {
+            reviewLineage();
+        }
+        if (hasStopped()) {
+            return;
+        }
+        boolean mustYield = roles.lineages.mustYield();
+        if (consensus.identity() != 0) {
+            roles.review(mustYield || !isMember);
+        }
+        if (isMember) {
+            roles.report();
+        }
+        reviewAvailability(mustYield);
+        voterChanges.review(roles.hasLeader());
+        String conflict = roles.lineages.describeConflict();
+        setDiagnosis(diagnose(mustYield ? conflict : null), conflict != null ? conflict : describeSilentMembers());
+    }
+
+    private void reviewLineage() {
+        Peer leader = roles.lineages.leaderToJoin();
+        if (leader != null) {
+            Configuration configuration = leader.report().configuration();
+            if (!consensus.hasState() && configuration.conflictsWith(settings.voters())) {
+                stop(
+                        State.REJECTED,
+                        "This member is configured with " + settings.voters() + ", but the group has "
+                                + configuration.voters() + ". Configure all members alike.",
+                        null);
+                return;
+            }
+            join(leader.lineage(), leader.term());
+        } else if (roles.shouldStartOver()) {
+            join(Lineage.NONE, 0);
+        }
+        if (earlierProtocol != null && !consensus.lineage().isNone()) {
+            earlierProtocol.stop();
+            earlierProtocol = null;
+        }
+    }
+
+    private void join(Lineage lineage, long term) {
+        deactivate();
+        commands.giveUpSent("The group has continued from another member's state.");
+        roles.join(lineage, term);
+    }
+
+    private void reviewAvailability(boolean mustYield) {
+        Ledger.Session session = session();
+        if (session == null || mustYield || !consensus.hasMajority() || roles.isReceivingSnapshot()) {
+            deactivate();
+        } else if (self == null && activation == null && roles.hasLeader() && !awaitsSeat()) {
+            // The group may have removed this member in entries that it has not seen yet.
+            Object started = new Object();
+            activation = started;
+            barriers.add(() -> !started.equals(activation), this::activate);
+        }
+    }
+
+    /** A voter is not available before it counts toward the majority, so that a rolling restart can wait for that. */
+    private boolean awaitsSeat() {
+        return SeatPlanner.offersSeat(
+                consensus, consensus.ledger().configuration(), consensus.address.nodeId(), settings.voters());
+    }
+
+    private void activate() {
+        activation = null;
+        Ledger.Session session = session();
+        if (session != null && consensus.hasMajority() && !awaitsSeat()) {
+            self = session.member;
+            consensus.applier.available(session.member);
+            commands.resend();
+        }
+        consensus.requestReview();
+    }
+
+    private void deactivate() {
+        activation = null;
+        if (self != null) {
+            self = null;
+            consensus.applier.unavailable();
+            consensus.requestReview();
+        }
+    }
+
+    private Diagnosis diagnose(@Nullable String conflict) {
+        if (self != null) {
+            return Diagnosis.AVAILABLE;
+        }
+        if (!hasJoined || consensus.identity() == 0) {
+            return Diagnosis.STARTING;
+        }
+        if (conflict != null) {
+            return new Diagnosis(State.CONFLICT, conflict);
+        }
+        Diagnosis earlier = earlierProtocol == null ? null : earlierProtocol.diagnosis();
+        if (earlier != null) {
+            return earlier;
+        }
+        return roles.hasLeader()
+                ? Diagnosis.CATCHING_UP
+                : Diagnosis.withoutLeader(consensus, roles.candidacy, ticksSinceMembershipChange < REPORT_TICKS);
+    }
+
+    private @Nullable String describeSilentMembers() {
+        if (ticksSinceMembershipChange < REPORT_TICKS
+                || (earlierProtocol != null && earlierProtocol.diagnosis() != null)) {
+            return null;
+        }
+        List<GroupMember> silent = consensus.peers.silent();
+        return silent.isEmpty()
+                ? null
+                : "The members " + silent + " do not respond and are not served. If they run release 0.2.0, upgrade"
+                        + " them. Otherwise check whether another application uses the same group name.";
+    }
+
+    private void setDiagnosis(Diagnosis next, @Nullable String conflict) {
+        boolean wasRejecting = diagnosis.rejectsOperations();
+        diagnosis = next;
+        publisher.publish(next, conflict, self, roles.leaderNode());
+        if (next.state() == State.AVAILABLE) {
+            completingReady.removeIf(Operation::isDone);
+            completingReady.addAll(awaitingReady);
+            for (List<Operation<Void>> waiting : List.of(awaitingReady, awaitingContinuation)) {
+                waiting.forEach(operation -> consensus.applier.run(() -> operation.complete(null)));
+                waiting.clear();
+            }
+        } else if (next.rejectsOperations() && !wasRejecting) {
+            for (Operation<?> operation : operations) {
+                if (operation.outcome == Kind.NOT_APPLIED) {
+                    operation.giveUp(next.state(), next.reason());
+                }
+            }
+        }
+    }
+
+    /** Runs the timer only while something is pending, so that an idle member uses no CPU time and sends nothing. */
+    private void scheduleTick() {
+        if (!isTickScheduled
+                && (!operations.isEmpty()
+                        || (hasJoined && ticksSinceMembershipChange <= REPORT_TICKS)
+                        || roles.isWaiting()
+                        || barriers.isWaiting()
+                        || !consensus.outbox.isEmpty()
+                        || (hasJoined && !roles.hasLeader() && ticksSinceReport <= REPORT_TICKS)
+                        || consensus.hasBacklog())) {
+            isTickScheduled = true;
+            environment.schedule(1000 / TICKS_PER_SECOND, () -> consensus.host.post(this::tick));
+        }
+    }
+
+    private void tick() {
+        isTickScheduled = false;
+        expireOperations();
+        consensus.requestReview();
+        if (!consensus.outbox.tick()) {
+            return;
+        }
+        ticksSinceMembershipChange = Math.min(ticksSinceMembershipChange + 1, REPORT_TICKS + 1);
+        ticksSinceReport = Math.min(ticksSinceReport + 1, REPORT_TICKS + 1);
+        roles.tick();
+        boolean areCommandsStalled = commands.tick();
+        if (barriers.tick() || areCommandsStalled) {
+            roles.resynchronize();
+        }
+        if (++ticks % TICKS_PER_SECOND == 0) {
+            voterChanges.resend();
+            requestContinuation();
+        }
+    }
+
+    private void expireOperations() {
+        long nowMillis = environment.monotonicMillis();
+        while (!operations.isEmpty() && operations.element().deadlineMillis <= nowMillis) {
+            operations
+                    .remove()
+                    .giveUp(
+                            diagnosis.state(),
+                            "The operation did not complete within "
+                                    + settings.timeout().toMillis() + " ms. " + describeDelay());
+        }
+        operations.removeIf(Operation::isDone);
+        commands.removeFailed();
+        barriers.removeObsolete();
+    }
+
+    private String describeDelay() {
+        if (diagnosis.state() != State.AVAILABLE) {
+            return diagnosis.reason();
+        }
+        return consensus.applier.isBusy()
+                ? "This member's state machine is blocked or too slow."
+                : "A majority of the voters, or the node to be added, did not respond in time.";
+    }
+
+    /** Leaves the group permanently and fails all operations. Does nothing if the member has left already. */
+    void stop(State state, String reason, @Nullable Throwable cause) {
+        if (hasStopped()) {
+            return;
+        }
+        diagnosis = new Diagnosis(state, reason);
+        self = null;
+        consensus.applier.stop();
+        publisher.publish(diagnosis, null, null, 0);
+        consensus.host.leave();
+        operations.forEach(operation -> operation.giveUp(state, reason));
+        operations.clear();
+        completingReady.addAll(awaitingReady);
+        completingReady.forEach(this::awaitReady);
+        consensus.disk.close(onClosed);
+        if (state != State.CLOSED) {
+            LOG.error("Group {}: {}", settings.group(), reason, cause);
+        }
+    }
+}

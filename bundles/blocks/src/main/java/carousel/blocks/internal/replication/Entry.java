@@ -1,0 +1,12 @@
+package carousel.blocks.internal.replication;
+
+/** An entry of the log, with the term of the leader that created it. */
+record Entry(long term, Payload payload) {
+    void write(Encoder out) {
+        payload.write(out.putLong(term));
+    }
+
+    static Entry read(Decoder in) {
+        return new Entry(in.getLong(), Payload.read(in));
+    }
+}

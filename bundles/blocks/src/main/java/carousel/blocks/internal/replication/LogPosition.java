@@ -1,0 +1,23 @@
+package carousel.blocks.internal.replication;
+
+/** The end of a log. The greater position belongs to the more up-to-date log (Z-3). */
+record LogPosition(long term, long index) implements Comparable<LogPosition> {
+    static final LogPosition NONE = new LogPosition(0, 0);
+
+    @Override
+    public int compareTo(LogPosition other) {
+        return term != other.term ? Long.compare(term, other.term) : Long.compare(index, other.index);
+    }
+
+    boolean isAfter(LogPosition other) {
+        return compareTo(other) > 0;
+    }
+
+    void write(Encoder out) {
+        out.putLong(term).putLong(index);
+    }
+
+    static LogPosition read(Decoder in) {
+        return new LogPosition(in.getLong(), in.getLong());
+    }
+}
