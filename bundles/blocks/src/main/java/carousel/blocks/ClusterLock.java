@@ -1,19 +1,15 @@
 package carousel.blocks;
 
 import carousel.api.CorosyncException;
-import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
+import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.objects.Commands.LockAction;
+import carousel.blocks.internal.objects.LockQueue;
+import carousel.blocks.internal.objects.Tree;
+import carousel.blocks.internal.replication.SystemEnvironment;
 import carousel.text.log.Futures;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,80 +20,57 @@ import org.slf4j.LoggerFactory;
  * member may already hold it by then. Each grant therefore has a fencing token. Pass the token to the protected
  * resource, and make the resource reject any token lower than the highest it has seen.
  *
- * <p>Tokens are derived from the ring number. They keep increasing after a restart of all members, provided that the
- * nodes keep their state directories.
+ * <p>See {@link ReplicatedState} for partitions and restarts. Thread-safe. Futures complete on threads of the library,
+ * on which a blocked callback delays no other.
  *
- * <p><b>Limits.</b> The limits of {@link ReplicatedState} apply. In particular, members that disagree about the group
- * size can grant the lock twice with the same token. Also, a member is identified only by its node id and process id.
- * If a holder restarts with the same process id, as is usual in a container, before the others have detected its
- * failure, it can get the lock ahead of waiting members and with the previous token.
- *
- * <p>Thread-safe. Futures complete on {@link ForkJoinPool#commonPool()}, which has a single thread on a two-CPU
- * machine. Do not block in their callbacks: that can delay all other results, including {@link Holding#lost}.
+ * @deprecated use {@link Coordinator#lock}, which has timeouts and needs no group for each lock
  */
+@Deprecated(since = "0.3.0")
 public final class ClusterLock implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLock.class);
-    private static final long NO_TICKET = -1;
 
-    private final Executor completionExecutor;
-    private final LockTable table;
+    /** The group has one lock, so its name does not matter. */
+    private static final String LOCK = "";
+
+    private final Callbacks callbacks;
+    private final LockTable table = new LockTable(new Watcher());
+    private final LockRequests requests;
     private final ReplicatedState state;
-
-    // Guarded by this. To avoid deadlock, take the monitor of state first and this monitor second.
-    private final Map<Long, CompletableFuture<Holding>> waiting = new HashMap<>();
-
-    /** The numbers of the lock requests (tickets) whose ENQUEUE command is in flight. */
-    private final Set<Long> enqueuing = new HashSet<>();
-
-    private final Set<Long> releasing = new HashSet<>();
-    private @Nullable Holding holding;
-    private long lastTicket;
-    private boolean isAvailable;
 
     /** One grant of the lock to this member. Thread-safe. */
     public final class Holding implements AutoCloseable {
-        private final long ticket;
+        private final LockRequests.Request request;
         private final long token;
         private final CompletableFuture<Void> lost = new CompletableFuture<>();
 
-        private Holding(long ticket, long token) {
-            this.ticket = ticket;
+        private Holding(LockRequests.Request request, long token) {
+            this.request = request;
             this.token = token;
+            Futures.ignore(request.loss.thenRun(() -> lost.complete(null)));
         }
 
-        /**
-         * Returns the fencing token. It is higher than all earlier ones, within the limits given for {@link
-         * ClusterLock}.
-         */
+        /** Returns the fencing token. It is higher than all earlier ones. */
         public long token() {
             return token;
         }
 
         /** Returns whether this member still considers itself the holder. Another member may already hold the lock. */
         public boolean isHeld() {
-            synchronized (ClusterLock.this) {
-                return holding == this;
-            }
+            return request.isHeld();
         }
 
         /**
          * Returns a future that completes when the lock is lost other than by {@link #close}, for example because a
-         * majority is unreachable. It completes on the common pool, so it is delayed while that pool is busy.
+         * majority is unreachable.
          */
         public CompletableFuture<Void> lost() {
-            return lost.copy();
+            return callbacks.toOwn(lost);
         }
 
         /** Releases the lock without waiting for the other members. Does nothing if it was already released or lost. */
         @Override
         public void close() {
-            synchronized (ClusterLock.this) {
-                if (holding != this) {
-                    return;
-                }
-                holding = null;
-            }
-            release(ticket);
+            Futures.ignore(request.release());
         }
     }
 
@@ -108,18 +81,24 @@ public final class ClusterLock implements AutoCloseable {
      * @param size the number of nodes that run a member when the group is complete; must be the same on all members
      */
     public static ClusterLock join(Cpg cpg, String name, int size) {
-        return new ClusterLock(table -> ReplicatedState.join(cpg, name, size, table), ForkJoinPool.commonPool());
+        // Next to members of release 0.2.0 there are no incarnations. Random ticket numbers then keep a restarted
+        // process
+        // from taking the ticket of its predecessor for its own.
+        return new ClusterLock(
+                table -> ReplicatedState.join(cpg, name, size, table),
+                Callbacks.create(null),
+                SystemEnvironment.INSTANCE.uniqueNumber() / 2);
     }
 
-    /** @param completionExecutor the executor that completes the returned futures */
-    ClusterLock(Function<StateMachine, ReplicatedState> stateFactory, Executor completionExecutor) {
-        this.completionExecutor = completionExecutor;
-        table = new LockTable(new Watcher());
-        // Holding the monitor delays callbacks to the Watcher until the field "state" is assigned.
+    ClusterLock(Function<StateMachine, ReplicatedState> stateFactory, Callbacks callbacks, long lastTicket) {
+        this.callbacks = callbacks;
+        requests = new LockRequests(new Queues(), callbacks, lastTicket);
+        // Holding the monitor delays the report of availability until the field "state" is assigned.
         synchronized (this) {
             state = stateFactory.apply(table);
         }
-        failRequestsOnClose();
+        Futures.whenDone(
+                state.ended(), LOG, "Ending the lock requests", (reason, failure) -> requests.terminate(reason));
     }
 
     /**
@@ -130,168 +109,57 @@ public final class ClusterLock implements AutoCloseable {
      *     BAD_HANDLE if this object is closed
      */
     public CompletableFuture<Holding> acquire() {
-        CompletableFuture<Holding> result = new CompletableFuture<>();
-        long ticket;
-        synchronized (this) {
-            ticket = ++lastTicket;
-            waiting.put(ticket, result);
-            enqueuing.add(ticket);
-        }
-        Futures.whenDone(result, LOG, "Withdrawing a lock request", (held, problem) -> {
-            if (problem != null && removeRequest(ticket)) {
-                release(ticket);
-            }
-        });
-        enqueue(ticket);
-        return result;
+        LockRequests.Request request = requests.request(LOCK, null);
+        return request.deliver(
+                outcome -> new Holding(request, outcome.orElseThrow().fencingToken()));
     }
 
-    private synchronized boolean removeRequest(long ticket) {
-        return waiting.remove(ticket) != null;
-    }
-
-    private synchronized @Nullable CompletableFuture<Holding> waiting(long ticket) {
-        return waiting.get(ticket);
-    }
-
-    /** Adds a lock request (ticket) to the replicated queue as soon as the group has a majority. */
-    private void enqueue(long ticket) {
-        CompletableFuture<byte[]> enqueued =
-                state.ready().thenCompose(ready -> state.submit(LockTable.command(LockTable.ENQUEUE, ticket)));
-        Futures.whenDone(
-                enqueued, LOG, "Requesting the lock", (response, problem) -> enqueueCompleted(ticket, problem));
-    }
-
-    private void enqueueCompleted(long ticket, @Nullable Throwable problem) {
-        if (problem != null) {
-            Throwable cause = cause(problem);
-            CompletableFuture<Holding> result = waiting(ticket);
-            boolean isRetryable = cause instanceof CorosyncException rejection
-                    && (rejection.status() == CorosyncStatus.TRY_AGAIN
-                            || rejection.status() == CorosyncStatus.INTERRUPT);
-            if (result != null && !isRetryable) {
-                result.completeExceptionally(cause);
-            }
-        }
-        synchronized (state) {
-            synchronized (this) {
-                enqueuing.remove(ticket);
-                reconcile();
-            }
-        }
-    }
-
-    /**
-     * Removes a lock request from the replicated queue. Retries until that succeeds, because a request that stayed in
-     * the queue would block the other members.
-     */
-    private void release(long ticket) {
-        synchronized (this) {
-            if (!releasing.add(ticket)) {
-                return;
-            }
-        }
-        CompletableFuture<byte[]> released = state.submit(LockTable.command(LockTable.RELEASE, ticket));
-        Futures.whenDone(released, LOG, "Releasing the lock", (response, problem) -> {
-            synchronized (this) {
-                releasing.remove(ticket);
-            }
-            if (problem != null) {
-                Futures.logFailureAtDebug(state.ready().thenRun(() -> release(ticket)), LOG, "Releasing the lock");
-            }
-        });
+    /** See {@link ReplicatedState#continueAfterLoss}. */
+    public CompletableFuture<Void> continueAfterLoss() {
+        return state.continueAfterLoss();
     }
 
     /** Leaves the group. If this member holds the lock, it passes to the next waiting member. */
     @Override
     public void close() {
+        requests.unavailable(); // The holder must know before the next one can get the lock.
         state.close();
     }
 
-    /** Makes pending lock requests fail if the replicated state is closed while the group has no majority. */
-    private void failRequestsOnClose() {
-        Futures.whenDone(state.ready(), LOG, "Cancelling the lock requests", (ready, problem) -> {
-            if (problem != null) {
-                failPendingRequests(cause(problem));
-            }
-        });
-    }
-
-    private void failPendingRequests(Throwable failure) {
-        List<CompletableFuture<Holding>> left;
-        synchronized (this) {
-            left = List.copyOf(waiting.values());
-            waiting.clear();
+    private final class Queues implements LockRequests.Queues {
+        @Override
+        public Tree<LockQueue> current() {
+            LockQueue queue = table.queue();
+            return Tree.<LockQueue>empty().with(LOCK, queue.holder() == null ? null : queue);
         }
-        left.forEach(result -> completionExecutor.execute(() -> result.completeExceptionally(failure)));
+
+        @Override
+        public CompletableFuture<?> send(LockAction action, String name, long number) {
+            byte kind = action == LockAction.RELEASE ? LockTable.RELEASE : LockTable.ENQUEUE;
+            return state.submit(LockTable.command(kind, number));
+        }
     }
 
-    private static Throwable cause(Throwable problem) {
-        return problem.getCause() == null ? problem : problem.getCause();
-    }
-
-    /** Reacts to changes of the lock table. Called in delivery order, with the monitor of {@code state} held. */
     private final class Watcher implements LockTable.Watcher {
         @Override
-        public void changed() {
-            synchronized (ClusterLock.this) {
-                reconcile();
-            }
+        public void granted(LockQueue.Ticket holder) {
+            requests.granted(LOCK, holder);
+        }
+
+        @Override
+        public void replaced() {
+            requests.replaced();
         }
 
         @Override
         public void availabilityChanged(boolean available) {
             synchronized (ClusterLock.this) {
-                isAvailable = available;
-                if (!available) {
-                    revokeHolding();
-                    failRequestsOnClose();
+                if (available) {
+                    requests.available(LockTable.owner(state.self()));
+                } else {
+                    requests.unavailable();
                 }
             }
-        }
-    }
-
-    private void reconcile() {
-        LockTable.Ticket holder = table.holder();
-        long first = holder != null && holder.member().equals(state.self()) ? holder.number() : NO_TICKET;
-        Holding held = holding;
-        if (held != null && (held.ticket != first || held.token != table.token())) {
-            revokeHolding();
-        }
-        CompletableFuture<Holding> result = isAvailable ? waiting.remove(first) : null;
-        if (result != null) {
-            Holding granted = new Holding(first, table.token());
-            holding = granted;
-            completionExecutor.execute(() -> {
-                if (!result.complete(granted)) { // The request was cancelled in the meantime.
-                    granted.close();
-                }
-            });
-        }
-        Set<Long> own = new HashSet<>();
-        for (LockTable.Ticket ticket : table.tickets()) {
-            if (ticket.member().equals(state.self())) {
-                own.add(ticket.number());
-            }
-        }
-        for (long number : own) { // Withdraw this member's lock requests that no caller waits for any more.
-            if (!waiting.containsKey(number) && (holding == null || holding.ticket != number)) {
-                release(number);
-            }
-        }
-        // Resubmit the lock requests that the majority removed while this member was partitioned.
-        for (long number : List.copyOf(waiting.keySet())) {
-            if (!own.contains(number) && enqueuing.add(number)) {
-                enqueue(number);
-            }
-        }
-    }
-
-    private void revokeHolding() {
-        Holding held = holding;
-        holding = null;
-        if (held != null) {
-            completionExecutor.execute(() -> held.lost.complete(null));
         }
     }
 }

@@ -1,89 +1,87 @@
 package carousel.blocks;
 
 import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.objects.Fields;
+import carousel.blocks.internal.objects.LockQueue;
+import carousel.blocks.internal.objects.LockQueue.Ticket;
+import carousel.blocks.internal.replication.Member;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/** The replicated state of a lock: its holder and the queue of waiting requests. */
+/**
+ * The replicated state of a {@code ClusterLock}. Its encoding and its decisions must stay those of release 0.2.0, whose
+ * members share the group during a rolling upgrade.
+ *
+ * <pre>
+ * command  u8 kind, i64 ticket number
+ * state    i64 token; then i32 node id, i32 process id and i64 number for each ticket
+ * </pre>
+ */
 final class LockTable implements StateMachine {
-    private static final int TICKET_BYTES = 2 * Integer.BYTES + Long.BYTES;
-
-    /** One request for the lock. */
-    record Ticket(GroupMember member, long number) {}
-
     /** The command that appends the sender's ticket to the queue, unless it is already queued. */
     static final byte ENQUEUE = 0;
 
     /** The command that removes the sender's ticket, whether it holds the lock or is waiting. */
     static final byte RELEASE = 1;
 
-    /** Is notified when this member's copy of the lock table changes. */
+    /** Is notified when this member's copy of the lock table changes. Its methods must not block. */
     interface Watcher {
-        /** Signals that the holder may have changed. */
-        void changed();
+        /** Reports that the lock has a new holder. */
+        void granted(Ticket holder);
+
+        /** Reports that tickets may have been removed without a command of their member. */
+        void replaced();
 
         /** See {@link StateMachine#availabilityChanged}. */
         void availabilityChanged(boolean available);
     }
 
     private final Watcher watcher;
-    private final Set<Ticket> tickets = new LinkedHashSet<>();
-    private @Nullable Ticket first;
-    private long token;
+
+    /** Written only by the state machine's thread. */
+    private volatile LockQueue queue = LockQueue.FREE;
 
     LockTable(Watcher watcher) {
         this.watcher = watcher;
     }
 
     static ByteBuffer command(byte kind, long number) {
-        return ByteBuffer.allocate(1 + Long.BYTES).put(kind).putLong(number).flip();
+        return new Fields().putByte(kind).putLong(number).toBuffer();
     }
 
-    /** Returns the holder's ticket, or null if the lock is free. Called by the watcher. */
-    @Nullable
-    Ticket holder() {
-        return first;
+    /**
+     * Returns the owner of a member's tickets. It needs no incarnation, because {@link ReplicatedState} reports the
+     * departure of one incarnation before the arrival of the next.
+     */
+    static Member owner(GroupMember member) {
+        return new Member(member, 0);
     }
 
-    /** Returns the holder's fencing token. */
-    long token() {
-        return token;
-    }
-
-    List<Ticket> tickets() {
-        return List.copyOf(tickets);
+    LockQueue queue() {
+        return queue;
     }
 
     @Override
     public byte[] apply(GroupMember sender, long stamp, ByteBuffer command) {
         byte kind = command.get();
-        Ticket ticket = new Ticket(sender, command.getLong());
-        if (kind == ENQUEUE) {
-            tickets.add(ticket);
-        } else {
-            tickets.remove(ticket);
+        Ticket ticket = new Ticket(command.getLong(), owner(sender));
+        Ticket before = queue.holder();
+        LockQueue after = kind == ENQUEUE ? queue.with(ticket, stamp) : queue.without(ticket::equals, stamp);
+        queue = after;
+        Ticket holder = after.holder();
+        if (holder != null && !holder.equals(before)) {
+            watcher.granted(holder);
         }
-        updateHolder(stamp);
         return new byte[0];
     }
 
     @Override
     public void membersChanged(List<GroupMember> members, long stamp) {
-        tickets.removeIf(ticket -> !members.contains(ticket.member()));
-        updateHolder(stamp);
-    }
-
-    private void updateHolder(long stamp) {
-        Ticket next = tickets.isEmpty() ? null : tickets.iterator().next();
-        if (next != null && !next.equals(first)) {
-            token = stamp;
-        }
-        first = next;
-        watcher.changed();
+        LockQueue after =
+                queue.without(ticket -> !members.contains(ticket.member().address()), stamp);
+        queue = after;
+        watcher.replaced();
     }
 
     @Override
@@ -93,27 +91,24 @@ final class LockTable implements StateMachine {
 
     @Override
     public byte[] save() {
-        ByteBuffer saved =
-                ByteBuffer.allocate(Long.BYTES + tickets.size() * TICKET_BYTES).putLong(token);
-        for (Ticket ticket : tickets) {
-            saved.putInt(ticket.member().nodeId())
-                    .putInt(ticket.member().processId())
-                    .putLong(ticket.number());
+        Fields saved = new Fields().putLong(queue.token());
+        for (Ticket ticket : queue.tickets()) {
+            GroupMember member = ticket.member().address();
+            saved.putInt(member.nodeId()).putInt(member.processId()).putLong(ticket.number());
         }
-        return saved.array();
+        return saved.toArray();
     }
 
     @Override
     public void load(byte[] saved) {
         ByteBuffer bytes = ByteBuffer.wrap(saved);
-        token = bytes.getLong();
-        List<Ticket> loaded = new ArrayList<>();
+        long token = bytes.getLong();
+        List<Ticket> tickets = new ArrayList<>();
         while (bytes.hasRemaining()) {
-            loaded.add(new Ticket(new GroupMember(bytes.getInt(), bytes.getInt()), bytes.getLong()));
+            Member member = owner(new GroupMember(bytes.getInt(), bytes.getInt()));
+            tickets.add(new Ticket(bytes.getLong(), member));
         }
-        tickets.clear();
-        tickets.addAll(loaded);
-        first = loaded.isEmpty() ? null : loaded.get(0);
-        watcher.changed();
+        queue = new LockQueue(tickets, token);
+        watcher.replaced();
     }
 }

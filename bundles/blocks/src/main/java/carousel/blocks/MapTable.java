@@ -3,27 +3,30 @@ package carousel.blocks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.api.cpg.GroupMember;
-import java.io.ByteArrayOutputStream;
+import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.objects.Fields;
+import carousel.blocks.internal.objects.Tree;
+import carousel.blocks.internal.replication.Snapshots;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of a {@link ReplicatedMap}, and its encoding.
+ * The replicated state of a {@code ReplicatedMap}. Its encoding and its decisions must stay those of release 0.2.0,
+ * whose members share the group during a rolling upgrade.
  *
  * <pre>
  * string    i32 length, or -1 for null; then that many bytes of UTF-8
  * command   u8 kind, string key, string expected, string value
  * response  string previous value, or i32 -2 if the map is full
- * state     string key, string value; repeated for each entry
+ * state     string key, string value; repeated for each entry. A chunk of a snapshot has the same format
  * </pre>
  */
-final class MapTable implements StateMachine {
-    private static final int NONE = -1;
+final class MapTable implements StateMachine, Snapshots {
     private static final int FULL = -2;
 
     /** The command that sets or removes a key unconditionally. */
@@ -32,52 +35,45 @@ final class MapTable implements StateMachine {
     /** The command that sets or removes a key only if it has the expected value. */
     static final byte REPLACE = 1;
 
-    private final ReplicatedMap.Listener listener;
+    private final @Nullable Watch<String> watch;
     private final long maxBytes;
 
-    // Guarded by this.
-    private TreeMap<String, String> values = new TreeMap<>();
+    // Written only by the state machine's thread.
+    private volatile Tree<String> values = Tree.empty();
     private long bytes;
 
-    MapTable(ReplicatedMap.Listener listener, long maxBytes) {
-        this.listener = listener;
+    MapTable(String name, Watch.@Nullable Receiver<String> listener, long maxBytes, Callbacks callbacks) {
         this.maxBytes = maxBytes;
+        watch = listener == null ? null : new Watch<>(name, "", () -> values, String::length, listener, callbacks);
+        if (watch != null) {
+            watch.start();
+        }
     }
 
-    synchronized @Nullable String get(String key) {
+    @Nullable
+    String get(String key) {
         return values.get(key);
     }
 
-    synchronized SortedMap<String, String> copy() {
-        return new TreeMap<>(values);
+    SortedMap<String, String> copy() {
+        SortedMap<String, String> copy = new TreeMap<>();
+        values.entries().forEach(entry -> copy.put(entry.getKey(), entry.getValue()));
+        return copy;
     }
 
     static ByteBuffer command(byte kind, String key, @Nullable String expected, @Nullable String value) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        bytes.write(kind);
-        put(bytes, key);
-        put(bytes, expected);
-        put(bytes, value);
-        return ByteBuffer.wrap(bytes.toByteArray());
-    }
-
-    private static void put(ByteArrayOutputStream target, @Nullable String text) {
-        byte[] bytes = text == null ? new byte[0] : text.getBytes(UTF_8);
-        target.writeBytes(ByteBuffer.allocate(Integer.BYTES)
-                .putInt(text == null ? NONE : bytes.length)
-                .array());
-        target.writeBytes(bytes);
+        return new Fields()
+                .putByte(kind)
+                .putString(key)
+                .putString(expected)
+                .putString(value)
+                .toBuffer();
     }
 
     /** Reads the next string, which may be null. */
     static @Nullable String readString(ByteBuffer source) {
-        int length = source.getInt();
-        if (length < 0) {
-            return null;
-        }
-        byte[] bytes = new byte[length];
-        source.get(bytes);
-        return new String(bytes, UTF_8);
+        byte[] bytes = Fields.getArray(source);
+        return bytes == null ? null : new String(bytes, UTF_8);
     }
 
     static boolean isMapFull(byte[] response) {
@@ -87,76 +83,79 @@ final class MapTable implements StateMachine {
     @Override
     public byte[] apply(GroupMember sender, long stamp, ByteBuffer command) {
         byte kind = command.get();
-        String key = Objects.requireNonNull(readString(command), "key");
+        String key = Fields.getString(command);
         String expected = readString(command);
         String value = readString(command);
-        String before;
-        synchronized (this) {
-            before = values.get(key);
-            if (kind == PUT || Objects.equals(before, expected)) {
-                long after = bytes + size(key, value) - size(key, before);
-                if (value != null && after > maxBytes) {
-                    return ByteBuffer.allocate(Integer.BYTES).putInt(FULL).array();
-                }
-                bytes = after;
-                set(key, value);
-            } else {
-                value = before;
+        String before = values.get(key);
+        if (kind == PUT || Objects.equals(before, expected)) {
+            long after = bytes + size(key, value) - size(key, before);
+            if (value != null && after > maxBytes) {
+                return new Fields().putInt(FULL).toArray();
+            }
+            bytes = after;
+            values = values.with(key, value);
+            if (watch != null) {
+                watch.entryChanged(key);
             }
         }
-        if (!Objects.equals(before, value)) {
-            listener.changed(key, Optional.ofNullable(value));
-        }
-        ByteArrayOutputStream response = new ByteArrayOutputStream();
-        put(response, before);
-        return response.toByteArray();
-    }
-
-    private void set(String key, @Nullable String value) {
-        if (value == null) {
-            values.remove(key);
-        } else {
-            values.put(key, value);
-        }
+        return new Fields().putString(before).toArray();
     }
 
     private static long size(String key, @Nullable String value) {
-        return value == null ? 0 : (long) key.getBytes(UTF_8).length + value.getBytes(UTF_8).length;
+        return value == null ? 0 : Fields.utf8Length(key) + Fields.utf8Length(value);
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        Iterator<Map.Entry<String, String>> entries = values.entries().iterator();
+        return () -> entries.hasNext() ? encode(entries, CHUNK_BYTES) : null;
     }
 
     @Override
     public byte[] save() {
-        ByteArrayOutputStream saved = new ByteArrayOutputStream();
-        copy().forEach((key, value) -> {
-            put(saved, key);
-            put(saved, value);
-        });
-        return saved.toByteArray();
+        return encode(values.entries().iterator(), Integer.MAX_VALUE);
+    }
+
+    private static byte[] encode(Iterator<Map.Entry<String, String>> entries, int enoughBytes) {
+        Fields chunk = new Fields();
+        while (entries.hasNext() && chunk.size() < enoughBytes) {
+            Map.Entry<String, String> entry = entries.next();
+            chunk.putString(entry.getKey()).putString(entry.getValue());
+        }
+        return chunk.toArray();
+    }
+
+    @Override
+    public Restore restore() {
+        return new Restore() {
+            private Tree<String> loaded = Tree.empty();
+            private long loadedBytes;
+
+            @Override
+            public void addChunk(byte[] chunk) {
+                for (ByteBuffer source = ByteBuffer.wrap(chunk); source.hasRemaining(); ) {
+                    String key = Fields.getString(source);
+                    String value = Fields.getString(source);
+                    loaded = loaded.with(key, value);
+                    loadedBytes += size(key, value);
+                }
+            }
+
+            @Override
+            public void finish() {
+                values = loaded;
+                bytes = loadedBytes;
+                if (watch != null) {
+                    watch.replaced();
+                }
+            }
+        };
     }
 
     @Override
     public void load(byte[] saved) {
-        TreeMap<String, String> loaded = new TreeMap<>();
-        long loadedBytes = 0;
-        for (ByteBuffer source = ByteBuffer.wrap(saved); source.hasRemaining(); ) {
-            String key = Objects.requireNonNull(readString(source), "key");
-            String value = Objects.requireNonNull(readString(source), "value");
-            loaded.put(key, value);
-            loadedBytes += size(key, value);
-        }
-        TreeMap<String, String> before;
-        synchronized (this) {
-            before = values;
-            values = loaded;
-            bytes = loadedBytes;
-        }
-        TreeSet<String> keys = new TreeSet<>(before.keySet());
-        keys.addAll(loaded.keySet());
-        for (String key : keys) {
-            String value = loaded.get(key);
-            if (!Objects.equals(before.get(key), value)) {
-                listener.changed(key, Optional.ofNullable(value));
-            }
-        }
+        Restore restore = restore();
+        restore.addChunk(saved);
+        restore.finish();
     }
 }

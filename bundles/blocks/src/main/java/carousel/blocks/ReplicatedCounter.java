@@ -4,21 +4,23 @@ import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A counter shared by the members of a group, for example to generate order numbers.
  *
- * <p>The value is kept only in memory, so it returns to 0 when all members restart. A single restart combined with a
- * partition can also undo changes, and values are then issued twice. See {@link ReplicatedState} for these limits and
- * for blocking and callback threads. Thread-safe.
+ * <p>The value is kept only in memory, so it returns to 0 when all members restart. See {@link ReplicatedState} for
+ * partitions, restarts and callback threads. Thread-safe.
+ *
+ * @deprecated use {@link Coordinator#counter}, which can keep its value on disk
  */
+@Deprecated(since = "0.3.0")
 public final class ReplicatedCounter implements AutoCloseable {
-    private final Sum sum;
+    private final Sum sum = new Sum();
     private final ReplicatedState state;
 
-    private ReplicatedCounter(Sum sum, ReplicatedState state) {
-        this.sum = sum;
-        this.state = state;
+    ReplicatedCounter(Function<StateMachine, ReplicatedState> stateFactory) {
+        state = stateFactory.apply(sum);
     }
 
     /**
@@ -28,8 +30,7 @@ public final class ReplicatedCounter implements AutoCloseable {
      * @param size the number of nodes that run a member when the group is complete; must be the same on all members
      */
     public static ReplicatedCounter join(Cpg cpg, String name, int size) {
-        Sum sum = new Sum();
-        return new ReplicatedCounter(sum, ReplicatedState.join(cpg, name, size, sum));
+        return new ReplicatedCounter(sum -> ReplicatedState.join(cpg, name, size, sum));
     }
 
     /** Returns a future that completes when the counter accepts changes. See {@link ReplicatedState#ready}. */
@@ -51,6 +52,11 @@ public final class ReplicatedCounter implements AutoCloseable {
     public CompletableFuture<Long> add(long delta) {
         return state.submit(ByteBuffer.allocate(Long.BYTES).putLong(delta).flip())
                 .thenApply(response -> ByteBuffer.wrap(response).getLong());
+    }
+
+    /** See {@link ReplicatedState#continueAfterLoss}. */
+    public CompletableFuture<Void> continueAfterLoss() {
+        return state.continueAfterLoss();
     }
 
     /** Leaves the group. */

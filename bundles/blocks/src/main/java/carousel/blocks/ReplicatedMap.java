@@ -1,8 +1,7 @@
 package carousel.blocks;
 
-import carousel.api.CorosyncException;
-import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
+import carousel.blocks.internal.callbacks.Callbacks;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -13,24 +12,21 @@ import org.jspecify.annotations.Nullable;
  * A map from strings to strings that every member of a group keeps in memory. Reads are local and do not wait for other
  * members. All members apply the same changes in the same order, but not at the same moment.
  *
- * <p>Without a majority, changes fail and reads return the last known values. See {@link ReplicatedState} for the cases
- * in which a change can be lost, and for blocking and callback threads. Thread-safe.
+ * <p>Without a majority, changes fail and reads return the last known values. See {@link ReplicatedState} for
+ * partitions, restarts and callback threads. Thread-safe.
+ *
+ * @deprecated use {@link Coordinator#map}, which has typed values and linearizable reads, and can keep its entries on disk
  */
+@Deprecated(since = "0.3.0")
 public final class ReplicatedMap implements AutoCloseable {
-    /**
-     * The maximum total size of all keys and values, in UTF-8 bytes (64 MiB). A state transfer needs several times the
-     * map's size in heap: a nearly full map does not transfer with a heap of 256 MB.
-     */
+    /** The maximum total size of all keys and values, in UTF-8 bytes (64 MiB). */
     public static final long MAX_BYTES = 64L << 20;
 
     /**
      * Receives the changes of the map. Calls are serialized and follow the order of the changes.
      *
-     * <p>A listener must return quickly and must not wait for a change of the map, which would deadlock. A blocked
-     * listener blocks changes on this member, and on all members after the next membership change.
-     *
-     * <p>A listener must not throw. If it throws on the member that sent the change, the future fails although the
-     * change was applied. If it throws during a state transfer, this member does not become ready.
+     * <p>The listener runs on a thread of the library, possibly after the change's future has completed. It may block
+     * and throw; see {@link DistributedMap#watch} for what it then receives.
      */
     @FunctionalInterface
     public interface Listener {
@@ -58,12 +54,17 @@ public final class ReplicatedMap implements AutoCloseable {
      * @param size the number of nodes that run a member when the group is complete; must be the same on all members
      */
     public static ReplicatedMap join(Cpg cpg, String name, int size) {
-        return join(cpg, name, size, (key, value) -> {});
+        MapTable table = new MapTable(name, null, MAX_BYTES, Callbacks.create(null));
+        return new ReplicatedMap(table, ReplicatedState.join(cpg, name, size, table));
     }
 
     /** Joins like {@link #join(Cpg, String, int)}, with a listener that also receives the initial entries. */
     public static ReplicatedMap join(Cpg cpg, String name, int size, Listener listener) {
-        MapTable table = new MapTable(listener, MAX_BYTES);
+        MapTable table = new MapTable(
+                name,
+                (key, previous, value) -> listener.changed(key, Optional.ofNullable(value)),
+                MAX_BYTES,
+                Callbacks.create(null));
         return new ReplicatedMap(table, ReplicatedState.join(cpg, name, size, table));
     }
 
@@ -118,13 +119,15 @@ public final class ReplicatedMap implements AutoCloseable {
             byte kind, String key, @Nullable String expected, @Nullable String value) {
         return state.submit(MapTable.command(kind, key, expected, value)).thenApply(response -> {
             if (MapTable.isMapFull(response)) {
-                throw new CorosyncException(
-                        CorosyncStatus.BUSY,
-                        "The map is full: its keys and values would exceed " + MAX_BYTES
-                                + " bytes. Remove entries first.");
+                throw Limits.stateFull("ReplicatedMap.MAX_BYTES", MAX_BYTES);
             }
             return Optional.ofNullable(MapTable.readString(ByteBuffer.wrap(response)));
         });
+    }
+
+    /** See {@link ReplicatedState#continueAfterLoss}. */
+    public CompletableFuture<Void> continueAfterLoss() {
+        return state.continueAfterLoss();
     }
 
     /** Leaves the group. The other members keep the map. */

@@ -1,6 +1,7 @@
 /**
- * Building blocks on top of process groups: a replicated state machine ({@link carousel.blocks.ReplicatedState}), a
- * map, a lock and a counter based on it, and requests to all members ({@link carousel.blocks.GroupRequests}).
+ * Building blocks on top of process groups: locks, leader elections, maps and counters ({@link
+ * carousel.blocks.Coordinator}), a replicated state machine of your own ({@link carousel.blocks.ReplicatedState}), and
+ * requests to all members ({@link carousel.blocks.GroupRequests}).
  */
 @Export
 @NullMarked

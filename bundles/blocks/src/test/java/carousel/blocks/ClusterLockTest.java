@@ -15,9 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests the lock under random partitions, merges and member crashes. */
+@SuppressWarnings("deprecation")
 class ClusterLockTest {
-    private static final int SEEDS = 500;
+    private static final int SEEDS = 150;
     private static final int NODES = 3;
+
+    private static final long SETTLE_MILLIS = 3000;
 
     private record Grant(int node, ClusterLock.Holding holding) {}
 
@@ -26,6 +29,10 @@ class ClusterLockTest {
         final Random random;
         final SimulatedGroup group;
         final ClusterLock[] locks = new ClusterLock[NODES + 1];
+        final SimulatedThreads.SimulatedProcess[] processes = new SimulatedThreads.SimulatedProcess[NODES + 1];
+
+        /** A second restart before these have completed would lose the state, which is only in memory. */
+        final List<CompletableFuture<Void>> recoveries = new ArrayList<>();
 
         /** The grants to live processes. */
         final List<Grant> grants = new ArrayList<>();
@@ -42,14 +49,23 @@ class ClusterLockTest {
         }
 
         void join(int node) {
+            SimulatedThreads.SimulatedProcess process = group.threads().newProcess(256 << 20);
+            processes[node] = process;
             locks[node] = new ClusterLock(
-                    table -> new ReplicatedState(
-                            group.cpg(node), "lock", NODES, table, group.executor(), group::clockMillis),
-                    group.executor());
+                    table -> {
+                        // The process id stays the same after a restart, as in a container.
+                        ReplicatedState state =
+                                new ReplicatedState(group.cpg(node, 1), "lock", NODES, table, group.executor(), process);
+                        recoveries.add(state.ready());
+                        return state;
+                    },
+                    SimulatedCallbacks.of(group),
+                    0);
         }
 
         void kill(int node) {
             group.kill(node);
+            processes[node].kill();
             grants.removeIf(grant -> grant.node() == node);
             requests.values().removeIf(requester -> requester == node);
         }
@@ -93,7 +109,7 @@ class ClusterLockTest {
             }
             for (int round = 0; round < 15; round++) {
                 run.acquire(1 + run.random.nextInt(NODES));
-                run.steps(40);
+                run.steps(200);
                 if (run.random.nextInt(3) == 0) {
                     Map<Integer, Set<Integer>> partitions = new TreeMap<>();
                     for (int node = 1; node <= NODES; node++) {
@@ -103,30 +119,30 @@ class ClusterLockTest {
                     }
                     run.group.change(partitions.values());
                 }
-                if (run.random.nextInt(8) == 0) {
+                if (run.random.nextInt(4) == 0 && run.recoveries.stream().allMatch(CompletableFuture::isDone)) {
                     int node = 1 + run.random.nextInt(NODES);
                     run.kill(node);
                     run.join(node);
                 }
-                run.steps(60);
+                run.steps(300);
                 if (run.random.nextBoolean()) {
                     run.closeAll();
                 }
             }
             run.group.change(List.of(Set.of(1, 2, 3)));
             for (int i = 0; i < 20; i++) { // Each waiting member gets the lock in turn.
-                run.group.settle();
+                run.group.advance(SETTLE_MILLIS);
                 assertTrue(run.held() <= 1, "seed " + seed + ": " + run.held() + " concurrent holders");
                 run.closeAll();
             }
-            run.group.settle();
+            run.group.advance(SETTLE_MILLIS);
             assertEquals(0, run.held(), "seed " + seed);
             assertTrue(
                     run.requests.keySet().stream().allMatch(CompletableFuture::isDone),
                     "seed " + seed + ": all had the lock in turn");
             int before = run.tokens.size();
             run.acquire(2);
-            run.group.settle();
+            run.group.advance(SETTLE_MILLIS);
             assertEquals(1, run.held(), "seed " + seed + ": the lock is free again");
             assertEquals(before + 1, run.tokens.size(), "seed " + seed);
             long newest = run.grants.get(run.grants.size() - 1).holding().token();
@@ -145,19 +161,19 @@ class ClusterLockTest {
         for (int node = 1; node <= NODES; node++) {
             run.join(node);
         }
-        run.group.settle();
+        run.group.advance(SETTLE_MILLIS);
         for (int node : new int[] {2, 3, 1}) {
             run.acquire(node);
-            run.group.settle();
+            run.group.advance(SETTLE_MILLIS);
         }
         assertEquals(List.of(2), nodes(run));
         long first = run.grants.get(0).holding().token();
         run.kill(2); // while it holds the lock
-        run.group.settle();
+        run.group.advance(SETTLE_MILLIS);
         assertEquals(List.of(3), nodes(run));
         long second = run.grants.get(0).holding().token();
         run.closeAll();
-        run.group.settle();
+        run.group.advance(SETTLE_MILLIS);
         assertEquals(List.of(3, 1), nodes(run));
         assertTrue(first < second && second < run.grants.get(1).holding().token());
     }

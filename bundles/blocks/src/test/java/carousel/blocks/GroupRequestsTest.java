@@ -1,11 +1,14 @@
 package carousel.blocks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.GroupMember;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -28,7 +31,7 @@ class GroupRequestsTest {
                     }
                     return new byte[] {(byte) (10 * node + failingNode)};
                 },
-                group.executor());
+                SimulatedCallbacks.of(group));
     }
 
     private static ByteBuffer request(int failingNode) {
@@ -72,6 +75,48 @@ class GroupRequestsTest {
         var result = first.ask(request(0));
         group.settle();
         assertEquals(List.of("1:10", "2:20"), text(result));
+    }
+
+    @Test
+    void omitsResponderThatReturnsNullOrThrowsAnError() {
+        SimulatedGroup group = new SimulatedGroup(1, NODES);
+        GroupRequests first = join(group, 1);
+        Map<GroupMember, byte[]> noResponses = new HashMap<>();
+        @SuppressWarnings("NullAway")
+        GroupRequests.Responder returnsNull = (requester, request) -> noResponses.get(requester);
+        new GroupRequests(group.cpg(2), "questions", returnsNull, SimulatedCallbacks.of(group));
+        new GroupRequests(
+                group.cpg(3),
+                "questions",
+                (requester, request) -> {
+                    throw new AssertionError("from the responder");
+                },
+                SimulatedCallbacks.of(group));
+        group.settle();
+        var result = first.request(request(0));
+        group.settle();
+        assertEquals(List.of("1:10"), text(result));
+    }
+
+    @Test
+    void blockedResponderIsOmittedAfterTimeoutAndWhenItsBacklogIsFull() {
+        SimulatedGroup group = new SimulatedGroup(1, NODES);
+        GroupRequests first = join(group, 1);
+        new GroupRequests(
+                group.cpg(2),
+                "questions",
+                (requester, request) -> new byte[1],
+                SimulatedCallbacks.of(group, task -> {}));
+        group.settle();
+        var early = first.request(ByteBuffer.allocate(Limits.MAX_LISTENER_BACKLOG_BYTES), Duration.ofHours(1));
+        group.settle();
+        var skipped = first.request(request(0), Duration.ofHours(1));
+        group.settle();
+        assertFalse(early.isDone());
+        assertEquals(List.of("1:10"), text(skipped));
+        group.advance(Duration.ofHours(1).toMillis());
+        group.settle();
+        assertEquals(List.of("1:10"), text(early));
     }
 
     /** The result always contains the requester's own response. */

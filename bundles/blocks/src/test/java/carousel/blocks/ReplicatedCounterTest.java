@@ -18,14 +18,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation")
 class ReplicatedCounterTest {
     private static final int SEEDS = 200;
-    private static final int TIMEOUT_SECONDS = 30;
     private static final List<Set<Integer>> ALL_NODES = List.of(Set.of(1, 2, 3));
 
     private static List<ReplicatedCounter> joinAll(SimulatedGroup group) {
         List<ReplicatedCounter> counters = Stream.of(1, 2, 3)
-                .map(node -> ReplicatedCounter.join(group.cpg(node), "orders", 3))
+                .map(node -> new ReplicatedCounter(sum ->
+                        new ReplicatedState(group.cpg(node), "orders", 3, sum, group.executor(), group.environment())))
                 .toList();
         group.settle();
         return counters;
@@ -47,9 +48,9 @@ class ReplicatedCounterTest {
         group.settle();
         assertEquals(
                 CorosyncStatus.TRY_AGAIN,
-                status(assertThrows(ExecutionException.class, () -> rejected.get(TIMEOUT_SECONDS, SECONDS))));
-        assertEquals(7, raised.get(TIMEOUT_SECONDS, SECONDS));
-        assertEquals(5, lowered.get(TIMEOUT_SECONDS, SECONDS));
+                status(assertThrows(ExecutionException.class, () -> rejected.get(0, SECONDS))));
+        assertEquals(7, raised.get(0, SECONDS));
+        assertEquals(5, lowered.get(0, SECONDS));
         assertEquals(0, counters.get(0).get());
         group.change(ALL_NODES);
         group.settle();
@@ -66,7 +67,7 @@ class ReplicatedCounterTest {
             int resultsLost = 0;
             for (CompletableFuture<Long> result : countWhileRingsChange(group, counters, new Random(seed))) {
                 try {
-                    assertTrue(numbers.add(result.get(TIMEOUT_SECONDS, SECONDS)), "seed " + seed);
+                    assertTrue(numbers.add(result.get(0, SECONDS)), "seed " + seed);
                 } catch (ExecutionException e) {
                     resultsLost += status(e) == CorosyncStatus.INTERRUPT ? 1 : 0;
                 }
@@ -87,7 +88,7 @@ class ReplicatedCounterTest {
             group.stepWithRandomPartitions(random);
         }
         group.change(ALL_NODES);
-        group.settle();
+        group.advance(5000);
         return results;
     }
 }

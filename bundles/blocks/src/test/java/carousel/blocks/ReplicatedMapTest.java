@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation")
 class ReplicatedMapTest {
     private SimulatedGroup group = new SimulatedGroup(1, 3);
     private final List<ReplicatedMap> maps = new ArrayList<>();
@@ -27,15 +28,17 @@ class ReplicatedMapTest {
         for (int node = 1; node <= 3; node++) {
             boolean isLast = node == 3;
             MapTable table = new MapTable(
-                    (key, value) -> {
+                    "map",
+                    (key, previous, value) -> {
                         if (isLast) {
-                            notifications.add(key + "=" + value.orElse("-"));
+                            notifications.add(key + "=" + (value == null ? "-" : value));
                         }
                     },
-                    20);
+                    20,
+                    SimulatedCallbacks.of(group));
             maps.add(new ReplicatedMap(
                     table,
-                    new ReplicatedState(group.cpg(node), "map", 3, table, group.executor(), group::clockMillis)));
+                    new ReplicatedState(group.cpg(node), "map", 3, table, group.executor(), group.environment())));
         }
         group.settle();
     }

@@ -1,6 +1,7 @@
 package carousel.itests.embedding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -60,6 +61,7 @@ class EmbeddedIT {
             for (int i = 0; i < programs.size(); i++) {
                 assertTrue(programs.get(i).waitFor(90, TimeUnit.SECONDS), "program " + i + " ends: " + errors(i));
                 assertEquals(0, programs.get(i).exitValue(), errors(i));
+                assertFalse(errors(i).contains(" notice "), "a marker is printed as text: " + errors(i));
                 List<String> output = Files.readAllLines(directory.resolve("output" + i));
                 first = first == null ? output : first;
                 assertEquals(first, output);

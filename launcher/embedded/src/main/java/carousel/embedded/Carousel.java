@@ -12,14 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * try (ClusterNode node = Carousel.start("orders", "10.0.0.1", "10.0.0.2", "10.0.0.3")) {
- *     CpgSession chat = node.cpg().join("chat", listener); // The listener learns when other sessions join.
- *     chat.multicast(ByteBuffer.wrap("hello".getBytes(UTF_8)));
- *     // Keep the node open for as long as it should send and receive.
+ *     try (LockHandle held = node.lock("invoices").acquire()) {
+ *         archive.write(held.fencingToken(), "invoice " + node.counter("invoices").incrementAndGet());
+ *     }
+ *     // Keep the node open while the application runs, because the other nodes need a majority.
  * }
  * }</pre>
  *
  * <p>The {@code start} methods block until the node is in a ring with a majority of the members, and wait up to 60
- * seconds for those members. Use {@link ClusterNode#awaitMembers} to wait for all of them.
+ * seconds for those members. Use {@link ClusterNode#awaitMembers} to wait for all of them. A node that is started from
+ * a file does not wait for locks and maps, because its peers may be daemons; see {@link ClusterNode#awaitAvailable}.
  *
  * <p>All methods are thread-safe, and several nodes can run in one JVM. By default, a node that is still open when the
  * JVM exits leaves its cluster in a shutdown hook. Nodes log to the application's SLF4J provider.
@@ -106,7 +108,7 @@ public final class Carousel {
     }
 
     /**
-     * Starts a whole cluster in this JVM for tests, and blocks until all nodes are in one ring. The cluster reserves
+     * Starts a whole cluster in this JVM for tests, and blocks until all nodes are in one ring and can use locks and maps. The cluster reserves
      * its own loopback addresses, so tests can run in parallel. To simulate partitions, use {@code
      * carousel.itest.support}.
      *

@@ -1,5 +1,6 @@
 package carousel.embedded;
 
+import carousel.api.CorosyncException;
 import carousel.api.cfg.Cfg;
 import carousel.api.cmap.Cmap;
 import carousel.api.cpg.Cpg;
@@ -9,10 +10,22 @@ import carousel.api.node.NodeStatus;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
 import carousel.api.totem.RingState;
+import carousel.blocks.AvailabilityListener;
+import carousel.blocks.Codec;
+import carousel.blocks.Coordinator;
+import carousel.blocks.DistributedCounter;
+import carousel.blocks.DistributedLock;
+import carousel.blocks.DistributedMap;
+import carousel.blocks.LeaderElection;
+import carousel.blocks.NotAppliedException;
+import carousel.blocks.OutcomeUnknownException;
+import carousel.blocks.Subscription;
 import carousel.framework.NodeFramework;
 import carousel.framework.NodeServices;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -27,6 +40,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A node that runs in this application until {@link #close} is called. Thread-safe.
  *
+ * <p>Locks, elections, maps and counters belong to the node's {@link #coordinator}, which describes their failures and
+ * threads. Every embedded node stores and votes on them, even if its application uses none.
+ *
  * <p>The methods that return a service or the node's state throw {@link IllegalStateException} once the node has
  * stopped. A blocking method that is interrupted throws the same exception and keeps the thread's interrupt status.
  */
@@ -40,6 +56,9 @@ public final class ClusterNode implements AutoCloseable {
     private final Duration timeout;
     private final Thread exitHook = new Thread(this::closeAtExit, "carousel-close");
     private boolean closed;
+
+    /** Null only while the node starts. */
+    private volatile @Nullable Coordinator coordinator;
 
     private ClusterNode(NodeFramework framework, NodeHome home, Duration timeout) {
         this.framework = framework;
@@ -57,6 +76,7 @@ public final class ClusterNode implements AutoCloseable {
         try {
             node.framework.await(inRing, timeout.toMillis(), "The node did not join a ring");
             node.checkAddresses();
+            node.coordinator = NodeCoordination.open(node.cpg(), node.status(), home);
             if (closeAtExit) {
                 Runtime.getRuntime().addShutdownHook(node.exitHook);
             }
@@ -140,6 +160,86 @@ public final class ClusterNode implements AutoCloseable {
     /** Returns the node's name in the configuration, or its first address if only addresses were given. */
     public String name() {
         return status().nodeName();
+    }
+
+    /** Returns the lock with this name; see {@link Coordinator#lock}. */
+    public DistributedLock lock(String name) {
+        return coordinator().lock(name);
+    }
+
+    /** Returns the election with this name; see {@link Coordinator#leaderElection}. */
+    public LeaderElection leaderElection(String name) {
+        return coordinator().leaderElection(name);
+    }
+
+    /** Returns the map with this name; see {@link Coordinator#map}. */
+    public <V> DistributedMap<V> map(String name, Codec<V> codec) {
+        return coordinator().map(name, codec);
+    }
+
+    /** Returns the counter with this name; see {@link Coordinator#counter}. */
+    public DistributedCounter counter(String name) {
+        return coordinator().counter(name);
+    }
+
+    /** Reports whether locks and maps are available now, and then each change. Does not block. */
+    public Subscription onAvailabilityChange(AvailabilityListener listener) {
+        return coordinator().onAvailabilityChange(listener);
+    }
+
+    /**
+     * Blocks until locks and maps are available: this node has their state and reaches a majority of the voters.
+     *
+     * @throws IllegalStateException if the timeout expires or the node cannot take part; the message gives the reason
+     */
+    public void awaitAvailable(Duration duration) {
+        try {
+            coordinator().awaitAvailable(duration);
+        } catch (CorosyncException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    /** Returns the member that holds this node's locks and maps, for its status and voters. The node closes it. */
+    public Coordinator coordinator() {
+        return Objects.requireNonNull(coordinator);
+    }
+
+    /**
+     * Adds a node to the ring and makes it a voter. Blocks until the new node has received the state, for at most the
+     * {@linkplain NodeBuilder#timeout timeout}, so start that node before or during this call. Repeating a call changes
+     * nothing.
+     *
+     * @param addresses one address per link
+     * @throws IllegalArgumentException if the id or an address is invalid or belongs to another member
+     * @throws NotAppliedException if nothing was changed, for example without a majority, or because this node was
+     *     started from a configuration file
+     * @throws OutcomeUnknownException if the change may be incomplete; repeat the call
+     */
+    public void addMember(int id, String... addresses) {
+        changes().add(id, List.of(addresses), true);
+    }
+
+    /**
+     * Adds a node to the ring like {@link #addMember}, but does not make it a voter and does not wait for it. The node
+     * can use all locks and maps. A later {@code addMember} makes it a voter.
+     */
+    public void addNonVotingMember(int id, String... addresses) {
+        changes().add(id, List.of(addresses), false);
+    }
+
+    /**
+     * Removes a node, which need not be running, from the voters and from the ring. Blocks and fails like {@link
+     * #addMember}. Stop the removed node afterwards.
+     */
+    public void removeMember(int id) {
+        changes().remove(id);
+    }
+
+    private MemberChanges changes() {
+        return new MemberChanges(home, coordinator(), timeout);
     }
 
     /** Returns the process group service, which delivers messages to all members of a group in the same order. */
@@ -278,7 +378,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Leaves the cluster cleanly and blocks until the node has stopped. This ends the node's sessions, notifies the
+     * Leaves the cluster cleanly and blocks until the node has stopped. This ends the node's locks and sessions, notifies the
      * other nodes and releases its resources. Further calls do nothing.
      *
      * @throws IllegalStateException if the node does not stop within 15 seconds
@@ -295,6 +395,10 @@ public final class ClusterNode implements AutoCloseable {
             // The JVM is already shutting down.
         }
         try {
+            Coordinator opened = coordinator;
+            if (opened != null) {
+                opened.close();
+            }
             framework.stop();
         } catch (InterruptedException e) {
             throw interrupted(e);

@@ -35,6 +35,7 @@ public final class LoopbackCluster implements AutoCloseable {
         try {
             cluster.startAll(size);
             cluster.nodes.forEach(node -> node.awaitMembers(size));
+            cluster.nodes.forEach(node -> node.awaitAvailable(Carousel.DEFAULT_TIMEOUT));
             started = true;
             return cluster;
         } finally {

@@ -368,8 +368,8 @@ public final class NodeBuilder {
     }
 
     /**
-     * Starts the node and blocks until it is in a ring with a majority of the members, unless {@link #awaitMajority} is
-     * false.
+     * Starts the node and blocks until it is in a ring with a majority of the members and its locks and maps are
+     * available, unless {@link #awaitMajority} is false.
      *
      * @return the running node
      * @throws IllegalStateException if the node cannot start or the {@link #timeout} expires. The node is then closed,
@@ -443,11 +443,14 @@ public final class NodeBuilder {
         ClusterNode node = ClusterNode.start(self.member().name(), files.configuration(), home, timeout, closeAtExit);
         try {
             ring.attach(node.cpg(), node.service(Node.class));
+            if (withMajority) {
+                Majority.await(node, timeout, ring::conflict).awaitAvailable(timeout);
+            }
         } catch (RuntimeException e) {
             node.close();
             throw e;
         }
-        return withMajority ? Majority.await(node, timeout, ring::conflict) : node;
+        return node;
     }
 
     private NodeFiles files(Path directory) {

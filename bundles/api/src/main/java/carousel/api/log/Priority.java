@@ -1,5 +1,6 @@
 package carousel.api.log;
 
+import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
@@ -19,8 +20,13 @@ public final class Priority {
 
     /**
      * A normal but significant event, like most messages that operators look for (logging 8). Use it with level info.
+     * Its name is empty if the backend is slf4j-simple, which would print the name as the first word of the message.
      */
-    public static final Marker NOTICE = MarkerFactory.getMarker("notice");
+    public static final Marker NOTICE = MarkerFactory.getMarker(printsMarkersInMessage() ? "" : "notice");
 
     private Priority() {}
+
+    private static boolean printsMarkersInMessage() {
+        return LoggerFactory.getILoggerFactory().getClass().getName().equals("org.slf4j.simple.SimpleLoggerFactory");
+    }
 }

@@ -29,7 +29,7 @@ public final class CashDesk implements AutoCloseable {
     }
 
     public static void main(String[] addresses) throws InterruptedException {
-        try (ClusterNode node = Carousel.join("shop", addresses);
+        try (ClusterNode node = Carousel.cluster("shop").members(addresses).awaitMajority(false).start();
                 CashDesk desk = new CashDesk(node)) {
             Thread.currentThread().join(); // Run until the JVM exits, which closes the node.
         }

@@ -35,7 +35,7 @@ public final class FirstMessage {
                 greetings.countDown();
             }
         };
-        try (ClusterNode node = Carousel.join("greetings", addresses)) {
+        try (ClusterNode node = Carousel.start("greetings", addresses)) {
             CpgSession session = node.cpg().join("hall", listener);
             allJoined.await();
             session.multicast(ByteBuffer.wrap(("hello from " + node.name()).getBytes(UTF_8)));

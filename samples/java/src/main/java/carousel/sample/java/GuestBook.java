@@ -35,7 +35,7 @@ public final class GuestBook implements StateMachine {
 
     public static void main(String[] addresses) throws InterruptedException {
         GuestBook book = new GuestBook();
-        try (ClusterNode node = Carousel.join("inn", addresses);
+        try (ClusterNode node = Carousel.start("inn", addresses);
                 ReplicatedState state = ReplicatedState.join(node.cpg(), "guests", addresses.length, book)) {
             state.ready().join();
             state.submit(UTF_8.encode(node.name() + " was here")).join();

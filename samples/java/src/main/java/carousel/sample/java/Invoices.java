@@ -1,6 +1,6 @@
 package carousel.sample.java;
 
-import carousel.blocks.ClusterLock;
+import carousel.blocks.LockHandle;
 import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
 import java.nio.file.Path;
@@ -12,8 +12,8 @@ import java.util.List;
  * Shows a lock with a fencing token: one process at a time writes invoices. The archive rejects a former holder once it
  * has seen a newer token.
  *
- * <p>Pass a state directory and then the addresses of all members. Each process needs its own directory. Tokens are
- * derived from the ring id that is stored there, so they could go backwards after a restart without it.
+ * <p>Pass a data directory and then the addresses of all members. Each process needs its own directory, which keeps the
+ * invoice number when all processes stop.
  */
 public final class Invoices {
     private Invoices() {}
@@ -39,23 +39,28 @@ public final class Invoices {
         }
     }
 
+    /** Writes the next invoice while holding the lock. */
+    public static void writeInvoice(ClusterNode node, Archive archive) throws InterruptedException {
+        try (LockHandle held = node.lock("invoices").acquire()) {
+            long number = node.counter("invoices").incrementAndGet();
+            archive.write(held.fencingToken(), "invoice " + number);
+        }
+    }
+
     public static void main(String[] arguments) throws InterruptedException {
         if (arguments.length < 2) {
-            System.err.println("Usage: Invoices STATE_DIRECTORY ADDRESS...");
+            System.err.println("Usage: Invoices DATA_DIRECTORY ADDRESS...");
             System.exit(2);
         }
-        Path stateDirectory = Path.of(arguments[0]);
+        Path dataDirectory = Path.of(arguments[0]);
         String[] addresses = Arrays.copyOfRange(arguments, 1, arguments.length);
         Archive archive = new Archive();
         try (ClusterNode node = Carousel.cluster("office")
-                        .members(addresses)
-                        .state(stateDirectory)
-                        .join();
-                ClusterLock lock = ClusterLock.join(node.cpg(), "invoices", addresses.length)) {
-            try (ClusterLock.Holding held = lock.acquire().join()) {
-                archive.write(held.token(), "invoice of " + node.name());
-                System.out.println("wrote " + archive.invoices() + " with token " + held.token());
-            }
+                .members(addresses)
+                .dataDirectory(dataDirectory)
+                .start()) {
+            writeInvoice(node, archive);
+            System.out.println("wrote " + archive.invoices());
             Thread.currentThread().join(); // Keep running, because the other members need this one for a majority.
         }
     }

@@ -1,55 +1,38 @@
 package carousel.sample.java;
 
-import carousel.api.cpg.CpgSession;
-import carousel.api.cpg.GroupChange;
-import carousel.api.cpg.GroupListener;
-import carousel.api.cpg.GroupMember;
+import carousel.blocks.Candidacy;
+import carousel.blocks.LeaderListener;
+import carousel.blocks.LockHandle;
 import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
-import java.nio.ByteBuffer;
 
-/**
- * Shows leader election without messages: the lowest member of a group leads while its node is quorate.
- *
- * <p>A partitioned leader learns of the partition late, so two members can lead at the same time. For work that must
- * not run twice, use a lock and its fencing token instead.
- */
-public final class Leader implements GroupListener, AutoCloseable {
-    private final ClusterNode node;
-    private final CpgSession session;
-    private volatile GroupMember lowest;
+/** Shows leader election: one process leads, and another takes over when that one stops or is cut off. */
+public final class Leader implements LeaderListener {
+    private final String name;
 
-    public Leader(ClusterNode node, String group) {
-        this.node = node;
-        session = node.cpg().join(group, this);
+    private Leader(String name) {
+        this.name = name;
     }
 
-    public boolean isLeader() {
-        return session.self().equals(lowest) && node.quorum().state().quorate();
+    /** Makes the node a candidate until the result is closed. */
+    public static Candidacy join(ClusterNode node) {
+        return node.leaderElection("bridge").join(new Leader(node.name()));
     }
 
     @Override
-    public void membershipChanged(GroupChange change) {
-        lowest = change.members().isEmpty() ? null : change.members().get(0);
+    public void elected(LockHandle leadership) {
+        System.out.println(name + " leads, with the fencing token " + leadership.fencingToken());
     }
 
     @Override
-    public void delivered(GroupMember sender, ByteBuffer message) {
-        // Only the membership matters here.
-    }
-
-    @Override
-    public void close() {
-        session.close();
+    public void revoked(LockHandle leadership) {
+        System.out.println(name + " no longer leads");
     }
 
     public static void main(String[] addresses) throws InterruptedException {
-        try (ClusterNode node = Carousel.join("crew", addresses);
-                Leader leader = new Leader(node, "bridge")) {
-            while (true) {
-                System.out.println(node.name() + (leader.isLeader() ? " leads" : " follows"));
-                Thread.sleep(1_000);
-            }
+        try (ClusterNode node = Carousel.start("crew", addresses)) {
+            join(node);
+            Thread.currentThread().join(); // Run until the JVM exits, which closes the node.
         }
     }
 }

@@ -1,34 +1,29 @@
 package carousel.sample.java;
 
-import carousel.blocks.ReplicatedMap;
+import carousel.blocks.Codec;
+import carousel.blocks.DistributedMap;
 import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
-import java.util.Optional;
 
-/** Shows a replicated map with compare-and-set: each process raises a price without overwriting concurrent changes. */
+/** Shows a map with compare-and-set: each process raises a price without overwriting concurrent changes. */
 public final class Prices {
     private Prices() {}
 
     /** Raises a price, retrying if it was changed concurrently, and returns the new price. */
-    public static long raise(ReplicatedMap prices, String article, long cents) {
+    public static long raise(DistributedMap<Long> prices, String article, long cents) {
+        prices.putIfAbsent(article, 0L);
         while (true) {
-            Optional<String> before = prices.get(article);
-            long after = before.map(Long::parseLong).orElse(0L) + cents;
-            if (prices.replace(article, before, Optional.of(Long.toString(after)))
-                    .join()) {
-                return after;
+            long before = prices.get(article).orElseThrow();
+            if (prices.compareAndSet(article, before, before + cents)) {
+                return before + cents;
             }
         }
     }
 
     public static void main(String[] addresses) throws InterruptedException {
-        try (ClusterNode node = Carousel.join("market", addresses);
-                ReplicatedMap prices = ReplicatedMap.join(
-                        node.cpg(),
-                        "prices",
-                        addresses.length,
-                        (article, price) -> System.out.println(article + " " + price.orElse("is sold out")))) {
-            prices.ready().join();
+        try (ClusterNode node = Carousel.start("market", addresses)) {
+            DistributedMap<Long> prices = node.map("prices", Codec.LONG);
+            prices.watch("", event -> System.out.println(event.key() + " " + event.value().orElse(0L)));
             raise(prices, "bread", 1);
             Thread.currentThread().join(); // Keep running, because the other members need a majority.
         }

@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.blocks.ClusterLock;
-import carousel.blocks.ReplicatedMap;
+import carousel.blocks.Candidacy;
+import carousel.blocks.Codec;
+import carousel.blocks.LockHandle;
 import carousel.blocks.ReplicatedState;
 import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
@@ -65,50 +66,45 @@ class SamplesTest {
 
     @Test
     void concurrentPriceIncreasesAreNotLost() throws Exception {
-        List<ReplicatedMap> maps = cluster.nodes().stream()
-                .map(node -> ReplicatedMap.join(node.cpg(), "prices", 3))
-                .toList();
-        CompletableFuture.allOf(maps.stream()
-                        .map(map -> map.ready().thenRunAsync(() -> {
-                            for (int i = 0; i < 50; i++) {
-                                Prices.raise(map, "bread", 1);
-                            }
-                        }))
+        CompletableFuture.allOf(cluster.nodes().stream()
+                        .map(node -> CompletableFuture.runAsync(
+                                () -> {
+                                    for (int i = 0; i < 20; i++) {
+                                        Prices.raise(node.map("prices", Codec.LONG), "bread", 1);
+                                    }
+                                },
+                                task -> new Thread(task).start()))
                         .toArray(CompletableFuture[]::new))
                 .get(60, TimeUnit.SECONDS);
-        for (ReplicatedMap map : maps) {
-            await("150 cents", () -> map.get("bread").equals(Optional.of("150")));
+        for (ClusterNode node : cluster.nodes()) {
+            assertEquals(Optional.of(60L), node.map("prices", Codec.LONG).get("bread"));
         }
     }
 
     @Test
     void archiveRejectsFormerLockHolder() throws Exception {
         Invoices.Archive archive = new Invoices.Archive();
-        ClusterLock one = ClusterLock.join(cluster.node(1).cpg(), "invoices", 3);
-        ClusterLock two = ClusterLock.join(cluster.node(2).cpg(), "invoices", 3);
-        ClusterLock.join(cluster.node(3).cpg(), "invoices", 3); // This member keeps a majority after node 1 has left.
-        ClusterLock.Holding first = one.acquire().get(30, TimeUnit.SECONDS);
-        archive.write(first.token(), "first");
-        CompletableFuture<ClusterLock.Holding> next = two.acquire();
-        assertFalse(next.isDone());
+        Invoices.writeInvoice(cluster.node(3), archive);
+        LockHandle former = cluster.node(1).lock("invoices").acquire();
+        assertEquals(Optional.empty(), cluster.node(2).lock("invoices").tryAcquire());
         cluster.node(1).close(); // The holder leaves, and later writes with its old token.
-        archive.write(next.get(30, TimeUnit.SECONDS).token(), "second");
-        assertThrows(IllegalStateException.class, () -> archive.write(first.token(), "late"));
-        assertEquals(List.of("first", "second"), archive.invoices());
-        first.lost().get(30, TimeUnit.SECONDS);
+        Invoices.writeInvoice(cluster.node(2), archive);
+        assertThrows(IllegalStateException.class, () -> archive.write(former.fencingToken(), "late"));
+        assertEquals(List.of("invoice 1", "invoice 2"), archive.invoices());
+        former.lost().get(30, TimeUnit.SECONDS);
     }
 
     @Test
-    void lowestMemberLeadsOnlyWhileQuorate() throws InterruptedException {
-        List<Leader> all =
-                cluster.nodes().stream().map(node -> new Leader(node, "bridge")).toList();
-        CashDesk desk = new CashDesk(cluster.node(3));
-        await("node 1 leads", () -> all.get(0).isLeader());
-        await("alone", () -> !all.get(1).isLeader() && !all.get(2).isLeader() && desk.isOpen());
+    void nextCandidateLeadsWhileThereIsAMajority() throws InterruptedException {
+        Candidacy first = Leader.join(cluster.node(1));
+        await("node 1 leads", first::isLeader);
+        Candidacy second = Leader.join(cluster.node(2));
+        CashDesk desk = new CashDesk(cluster.node(2));
+        await("the desk opens", desk::isOpen);
+        assertFalse(second.isLeader());
         cluster.node(1).close();
-        await("node 2 leads", () -> all.get(1).isLeader());
-        cluster.node(2).close();
-        await("the desk closes", () -> !desk.isOpen());
-        assertFalse(all.get(2).isLeader());
+        await("node 2 leads", second::isLeader);
+        cluster.node(3).close();
+        await("node 2 steps down and the desk closes", () -> !second.isLeader() && !desk.isOpen());
     }
 }

@@ -37,7 +37,7 @@ public class Greeter {
     /** Starts the node without a shutdown hook, because Spring closes it after the beans that depend on it. */
     @Bean
     ClusterNode node() {
-        return Carousel.cluster("greetings").members(members).closeAtExit(false).join();
+        return Carousel.cluster("greetings").members(members).closeAtExit(false).start();
     }
 
     @Bean
