@@ -1,0 +1,310 @@
+package carousel.blocks;
+
+import carousel.api.CorosyncStatus;
+import carousel.api.cpg.Cpg;
+import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.replication.Environment;
+import carousel.blocks.internal.replication.GroupReplica;
+import carousel.blocks.internal.replication.ReplicaSettings;
+import carousel.blocks.internal.replication.SystemEnvironment;
+import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.storage.DiskStore;
+import carousel.blocks.internal.storage.Store;
+import carousel.text.log.Futures;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One member of a group that shares any number of locks, elections, maps and counters. An embedded node has one. A
+ * bundle in a distribution or on a satellite opens its own:
+ *
+ * <pre>{@code
+ * Coordinator coordinator = Coordinator.builder(cpg).voters(1, 2, 3).open();
+ * }</pre>
+ *
+ * <p><b>Voters.</b> Every member keeps the whole state and can use it. An operation completes when a majority of the
+ * voters has stored it. Members on other nodes, such as satellites, do not count toward the majority.
+ *
+ * <p><b>Failures.</b> A read or write blocks for at most the {@linkplain Builder#operationTimeout operation timeout}.
+ * It fails with {@link NotAppliedException} if it had no effect, and with {@link OutcomeUnknownException} if it may
+ * have had one. An interrupt also ends it with one of these, and keeps the thread's interrupt status. A method whose
+ * name ends in "Async" does not block and reports the same failures through its future. The writes of one thread are
+ * applied in the order of its calls.
+ *
+ * <p><b>Threads.</b> All objects are thread-safe. Listeners run and futures complete on the {@linkplain
+ * Builder#executor callback executor}, with no lock held. They may block and may call the blocking methods.
+ */
+public final class Coordinator implements AutoCloseable {
+    /** The name of the process group unless {@link Builder#group} sets another. Embedded nodes use it. */
+    public static final String DEFAULT_GROUP = "carousel/coordinator";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+    private static final long CLOSE_TIMEOUT_SECONDS = 10;
+
+    // These prefixes keep the names of different kinds of objects apart. They are part of the stored state.
+    private static final String LOCK_PREFIX = "l";
+    private static final String ELECTION_PREFIX = "e";
+    private static final String MAP_PREFIX = "m";
+    private static final String COUNTER_TABLE = "c";
+
+    private final SharedObjects objects;
+
+    private Coordinator(SharedObjects objects) {
+        this.objects = objects;
+    }
+
+    /** Returns a builder for a member on the node of this process group service. */
+    public static Builder builder(Cpg cpg) {
+        return new Builder(cpg);
+    }
+
+    /** Configures a {@link Coordinator}. Not thread-safe. */
+    public static final class Builder {
+        private final Cpg cpg;
+        private String group = DEFAULT_GROUP;
+        private Voters voters = Voters.NONE;
+        private @Nullable Path dataDirectory;
+        private String dataOwner = "";
+        private @Nullable Executor executor;
+        private Duration operationTimeout = ReplicaSettings.DEFAULT_TIMEOUT;
+        private long maxStateBytes = Limits.DEFAULT_MAX_STATE_BYTES;
+
+        private Builder(Cpg cpg) {
+            this.cpg = cpg;
+        }
+
+        /** Sets the name of the process group. Each group has its own objects and voters. */
+        public Builder group(String name) {
+            group = name;
+            return this;
+        }
+
+        /**
+         * Sets the nodes that vote when the group is first created. All members that set them must pass the same ids.
+         * Afterwards, the voters are part of the state and change only by {@link #addVoter} and {@link #removeVoter}.
+         *
+         * <p>By default, the member never creates a group. It waits for one, and votes only if its node is a voter
+         * there. Use the default on a satellite and on a node that is added later.
+         *
+         * @throws IllegalArgumentException if an id is 0
+         */
+        public Builder voters(int... nodeIds) {
+            voters = Voters.of(
+                    Arrays.stream(nodeIds).mapToObj(Coordinator::checkNodeId).toList());
+            return this;
+        }
+
+        /**
+         * Stores the state in a directory that only this member uses. A completed write then survives a power loss of
+         * all members. By default, the state is only in memory, and is lost when all members stop.
+         */
+        public Builder dataDirectory(Path directory) {
+            return dataDirectory(directory, "a member");
+        }
+
+        /**
+         * Sets the {@linkplain #dataDirectory(Path) data directory}, and rejects it if it belongs to another owner.
+         *
+         * @param owner describes this member, such as "node 2 of cluster office", and must never change
+         */
+        public Builder dataDirectory(Path directory, String owner) {
+            dataDirectory = directory;
+            dataOwner = owner;
+            return this;
+        }
+
+        /**
+         * Sets the executor that runs listeners and completes futures. By default these are daemon threads of the
+         * library, on which a blocked callback delays no other. A task that the executor rejects also runs there.
+         */
+        public Builder executor(Executor callbackExecutor) {
+            executor = callbackExecutor;
+            return this;
+        }
+
+        /**
+         * Sets the time after which a read, a write or a change of the voters fails. The default is 30 seconds. It
+         * should be longer than the time that the ring needs to recover from a failure.
+         *
+         * @throws IllegalArgumentException if the timeout is less than a millisecond
+         */
+        public Builder operationTimeout(Duration timeout) {
+            if (timeout.compareTo(Duration.ofMillis(1)) < 0) {
+                throw new IllegalArgumentException("The operation timeout is " + timeout + ", expected 1 ms or more.");
+            }
+            operationTimeout = timeout;
+            return this;
+        }
+
+        /**
+         * Sets the size beyond which this member's writes do not grow the state. The size is that of all keys and
+         * values plus {@link Limits#ENTRY_OVERHEAD_BYTES} per entry. The default is 64 MiB. Every member needs a heap of
+         * four times the largest limit in the group.
+         *
+         * @throws IllegalArgumentException if the size is less than 1
+         */
+        public Builder maxStateBytes(long bytes) {
+            if (bytes < 1) {
+                throw new IllegalArgumentException("The state limit is " + bytes + " bytes, expected 1 or more.");
+            }
+            maxStateBytes = bytes;
+            return this;
+        }
+
+        /**
+         * Joins the group without waiting for it; see {@link #awaitAvailable}.
+         *
+         * @throws carousel.api.CorosyncException if the group name is invalid or the cpg service has stopped
+         */
+        public Coordinator open() {
+            Store store =
+                    dataDirectory == null ? null : DiskStore.in(dataDirectory, dataOwner + ", group \"" + group + "\"");
+            return open(store, SystemEnvironment.INSTANCE, Callbacks.create(executor));
+        }
+
+        Coordinator open(@Nullable Store store, Environment environment, Callbacks callbacks) {
+            ReplicaSettings settings = ReplicaSettings.of(group, voters, Runnable::run)
+                    .withStore(store)
+                    .withTimeout(operationTimeout);
+            return new Coordinator(new SharedObjects(
+                    machine -> GroupReplica.open(cpg, settings, machine, environment), callbacks, maxStateBytes));
+        }
+    }
+
+    private static int checkNodeId(int nodeId) {
+        if (nodeId == 0) {
+            throw new IllegalArgumentException("The node id is 0, expected the id of a node in the ring.");
+        }
+        return nodeId;
+    }
+
+    /**
+     * Returns the lock with this name. Objects need not be created or deleted, and each kind has its own names.
+     *
+     * @param name 1 to {@link Limits#MAX_NAME_BYTES} bytes of UTF-8
+     */
+    public DistributedLock lock(String name) {
+        return new DistributedLock(LOCK_PREFIX + Limits.checkName(name), objects);
+    }
+
+    /** Returns the election with this name. See {@link #lock} for names. */
+    public LeaderElection leaderElection(String name) {
+        return new LeaderElection(name, ELECTION_PREFIX + Limits.checkName(name), objects);
+    }
+
+    /** Returns the map with this name. See {@link #lock} for names. */
+    public <V> DistributedMap<V> map(String name, Codec<V> codec) {
+        return new DistributedMap<>(
+                MAP_PREFIX + Limits.checkName(name), name, Objects.requireNonNull(codec, "codec"), objects);
+    }
+
+    /** Returns the counter with this name. See {@link #lock} for names. */
+    public DistributedCounter counter(String name) {
+        return new DistributedCounter(COUNTER_TABLE, Limits.checkName(name), objects);
+    }
+
+    /** Returns whether this member has the current state and reaches a majority of the voters, as far as it knows. */
+    public boolean isAvailable() {
+        return objects.availability().isAvailable();
+    }
+
+    /** Returns a future that completes when this member is available, and fails if it leaves its group first. */
+    public CompletableFuture<Void> ready() {
+        CompletableFuture<Void> ready = objects.replica().ready();
+        CompletableFuture<Void> result = objects.callbacks().toApplication(SharedObjects.translate(ready));
+        Futures.ignore(result.whenComplete((done, failure) -> ready.cancel(false))); // The caller may have given up.
+        return result;
+    }
+
+    /**
+     * Blocks until this member is available.
+     *
+     * @throws NotAppliedException if the timeout expires or the member leaves its group; the message gives the reason
+     */
+    public void awaitAvailable(Duration timeout) throws InterruptedException {
+        CompletableFuture<Void> ready = objects.replica().ready();
+        try {
+            ready.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw Operation.unchecked(Failures.translate(Objects.requireNonNull(e.getCause())));
+        } catch (TimeoutException e) {
+            throw new NotAppliedException(
+                    CorosyncStatus.TRY_AGAIN,
+                    "Locks and maps did not become available within " + timeout.toMillis() + " ms. "
+                            + status().reason());
+        } finally {
+            ready.cancel(false); // The replica would otherwise keep it until the member is available.
+        }
+    }
+
+    /** Reports the current availability to a listener, and then each change. Does not block. */
+    public Subscription onAvailabilityChange(AvailabilityListener listener) {
+        return objects.availability().subscribe(listener);
+    }
+
+    /** Returns this member's state and counters. Does not block, and also works after {@link #close}. */
+    public CoordinatorStatus status() {
+        return objects.status();
+    }
+
+    /**
+     * Makes a node a voter, as soon as a member on that node has received the state. Succeeds if the node is a voter
+     * already, so the call can be repeated after a timeout. The node must be in the ring; do not add a satellite.
+     *
+     * <p>The futures of this method and the next two complete on threads of the library, not on the callback executor.
+     */
+    public CompletableFuture<Void> addVoter(int nodeId) {
+        return forAdministrator(objects.replica().addVoter(checkNodeId(nodeId)));
+    }
+
+    /** Removes a voter. A member on that node continues without a vote. Succeeds if the node is no voter. */
+    public CompletableFuture<Void> removeVoter(int nodeId) {
+        return forAdministrator(objects.replica().removeVoter(checkNodeId(nodeId)));
+    }
+
+    /**
+     * Ends the state {@link CoordinatorStatus.State#STATE_LOST}. The group continues with the newest state among the
+     * reachable members, so completed writes may be undone. Members must run on a majority of the voters' nodes. Does
+     * nothing if the group is available.
+     */
+    public CompletableFuture<Void> continueAfterLoss() {
+        return forAdministrator(objects.replica().continueAfterLoss());
+    }
+
+    /** An operator must be able to repair the group while the application blocks its executor. */
+    private CompletableFuture<Void> forAdministrator(CompletableFuture<Void> operation) {
+        return objects.callbacks().toOwn(SharedObjects.translate(operation));
+    }
+
+    /**
+     * Leaves the group, and blocks for up to 10 seconds until the data directory is closed. Pending operations fail,
+     * and this member's locks and ephemeral entries are removed. The node stays a voter.
+     */
+    @Override
+    public void close() {
+        try {
+            leave().get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("The member has not closed its state yet. Check its disk: {}", e.toString());
+        }
+    }
+
+    CompletableFuture<Void> leave() {
+        objects.locks().unavailable(); // The holders must know before the next ones can get their locks.
+        objects.availability().set(false);
+        objects.replica().close();
+        return objects.replica().closed();
+    }
+}

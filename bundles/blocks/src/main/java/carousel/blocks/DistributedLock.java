@@ -1,0 +1,111 @@
+package carousel.blocks;
+
+import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.objects.LockQueue;
+import carousel.text.log.Futures;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A named lock that is granted in the order of the requests. It passes to the next request when its holder releases it,
+ * stops or is cut off from the majority; there is no lease to renew. Each grant has a {@linkplain
+ * LockHandle#fencingToken fencing token}.
+ *
+ * <p>The lock belongs to a {@link LockHandle}, not to a thread. It is not reentrant: a second request of the same
+ * thread waits like any other. Thread-safe, and cheap to create.
+ *
+ * <p>A request fails with {@link NotAppliedException} if the member has left its group, and with {@link
+ * LimitExceededException} beyond {@link Limits#MAX_LOCK_REQUESTS}. A failed request never keeps the lock.
+ */
+public final class DistributedLock {
+    private final String name;
+    private final SharedObjects objects;
+
+    DistributedLock(String name, SharedObjects objects) {
+        this.name = name;
+        this.objects = objects;
+    }
+
+    /**
+     * Blocks until the lock is granted. The request also waits while no majority is reachable.
+     *
+     * @throws InterruptedException if the thread is interrupted; the request is withdrawn
+     */
+    public LockHandle acquire() throws InterruptedException {
+        return await(null).orElseThrow();
+    }
+
+    /**
+     * Takes the lock if it is free. Blocks for one round trip to a majority, and is not interruptible.
+     *
+     * @return the handle, or empty if the lock has a holder
+     * @throws NotAppliedException if no majority is reachable
+     */
+    public Optional<LockHandle> tryAcquire() {
+        try {
+            return objects.locks().request(name, Duration.ZERO).outcome.join();
+        } catch (CompletionException e) {
+            throw Operation.unchecked(Callbacks.cause(e));
+        }
+    }
+
+    /**
+     * Blocks until the lock is granted or the timeout expires. The request also waits while no majority is reachable.
+     *
+     * @param timeout zero has the meaning of {@link #tryAcquire()}
+     * @return the handle, or empty after the timeout
+     * @throws InterruptedException if the thread is interrupted; the request is withdrawn
+     */
+    public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
+        return await(Objects.requireNonNull(timeout, "timeout"));
+    }
+
+    private Optional<LockHandle> await(@Nullable Duration timeout) throws InterruptedException {
+        LockRequests.Request request = objects.locks().request(name, timeout);
+        try {
+            return request.outcome.get();
+        } catch (InterruptedException e) {
+            Futures.ignore(request.release());
+            throw e;
+        } catch (ExecutionException e) {
+            throw Operation.unchecked(Objects.requireNonNull(e.getCause()));
+        }
+    }
+
+    /** Requests the lock like {@link #acquire}. Cancel the future, or let it time out, to withdraw the request. */
+    public CompletableFuture<LockHandle> acquireAsync() {
+        return objects.locks().request(name, null).deliver(Optional::orElseThrow);
+    }
+
+    /** Requests the lock like {@link #tryAcquire()}. Cancel the future to withdraw the request. */
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
+        return tryAcquireAsync(Duration.ZERO);
+    }
+
+    /** Requests the lock like {@link #tryAcquire(Duration)}. Cancel the future to withdraw the request. */
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout) {
+        return objects.locks()
+                .request(name, Objects.requireNonNull(timeout, "timeout"))
+                .deliver(outcome -> outcome);
+    }
+
+    /**
+     * Returns the holder, or empty if the lock is free. The read is linearizable and blocks for one round trip.
+     *
+     * @throws NotAppliedException if no majority is reachable
+     */
+    public Optional<LockHolder> holder() {
+        return objects.read(state -> {
+                    LockQueue queue = state.lock(name);
+                    return Optional.ofNullable(queue.holder())
+                            .map(ticket ->
+                                    new LockHolder(ticket.member().address().nodeId(), queue.token()));
+                })
+                .await();
+    }
+}

@@ -1,0 +1,251 @@
+package carousel.blocks;
+
+import static carousel.blocks.internal.objects.Commands.CONDITIONAL;
+import static carousel.blocks.internal.objects.Commands.EPHEMERAL;
+
+import carousel.api.CorosyncStatus;
+import carousel.blocks.internal.objects.Commands;
+import carousel.blocks.internal.objects.SharedState;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A named map with string keys, of which every member keeps a copy in memory. Thread-safe, and cheap to create.
+ *
+ * <p>Writes and reads are linearizable: a read sees every write that completed before it began, on any member. See
+ * {@link Coordinator} for blocking and failures, and {@link Limits} for sizes.
+ *
+ * <p>The methods with "local" in their name read this member's copy. They do not block and also work without a
+ * majority, but they may be out of date. They do see this member's completed writes. They throw {@link
+ * NotAppliedException} if this member has never been available, so an empty result always means an absent key.
+ *
+ * @param <V> the type of the values
+ */
+public final class DistributedMap<V> {
+    private final String table;
+    private final String name;
+    private final Codec<V> codec;
+    private final SharedObjects objects;
+
+    DistributedMap(String table, String name, Codec<V> codec, SharedObjects objects) {
+        this.table = table;
+        this.name = name;
+        this.codec = codec;
+        this.objects = objects;
+    }
+
+    // ---- Reads
+
+    /** Returns the value of a key, or empty if the key is absent. */
+    public Optional<V> get(String key) {
+        return objects.read(state -> value(state, key)).await();
+    }
+
+    /** Runs {@link #get} without blocking. */
+    public CompletableFuture<Optional<V>> getAsync(String key) {
+        return objects.read(state -> value(state, key)).async();
+    }
+
+    /** Reads like {@link #get}, from this member's copy. */
+    public Optional<V> getLocal(String key) {
+        return value(objects.localState(), key);
+    }
+
+    private Optional<V> value(SharedState state, String key) {
+        return decode(state.table(table).get(key));
+    }
+
+    /** Returns a copy of the entries whose keys start with the prefix, at one point in time. "" matches all keys. */
+    public SortedMap<String, V> getByPrefix(String prefix) {
+        return objects.read(state -> entries(state, prefix)).await();
+    }
+
+    /** Runs {@link #getByPrefix} without blocking. */
+    public CompletableFuture<SortedMap<String, V>> getByPrefixAsync(String prefix) {
+        return objects.read(state -> entries(state, prefix)).async();
+    }
+
+    /** Reads like {@link #getByPrefix}, from this member's copy. */
+    public SortedMap<String, V> getLocalByPrefix(String prefix) {
+        return entries(objects.localState(), prefix);
+    }
+
+    private SortedMap<String, V> entries(SharedState state, String prefix) {
+        SortedMap<String, V> found = new TreeMap<>();
+        for (Map.Entry<String, byte[]> entry : state.table(table).entries(prefix)) {
+            found.put(entry.getKey(), decode(entry.getValue()).orElseThrow());
+        }
+        return found;
+    }
+
+    /** Returns the number of entries. */
+    public int size() {
+        return objects.read(this::count).await();
+    }
+
+    /** Runs {@link #size} without blocking. */
+    public CompletableFuture<Integer> sizeAsync() {
+        return objects.read(this::count).async();
+    }
+
+    /** Reads like {@link #size}, from this member's copy. */
+    public int localSize() {
+        return count(objects.localState());
+    }
+
+    private int count(SharedState state) {
+        return state.table(table).size();
+    }
+
+    // ---- Writes
+
+    /** Sets the value of a key, and returns the previous value. */
+    public Optional<V> put(String key, V value) {
+        return set(key, 0, Optional.of(value)).await();
+    }
+
+    /** Runs {@link #put} without blocking. */
+    public CompletableFuture<Optional<V>> putAsync(String key, V value) {
+        return set(key, 0, Optional.of(value)).async();
+    }
+
+    /** Sets the value of a key if the key is absent. Returns empty if it was, and otherwise the value that it has. */
+    public Optional<V> putIfAbsent(String key, V value) {
+        return set(key, CONDITIONAL, Optional.of(value)).await();
+    }
+
+    /** Runs {@link #putIfAbsent} without blocking. */
+    public CompletableFuture<Optional<V>> putIfAbsentAsync(String key, V value) {
+        return set(key, CONDITIONAL, Optional.of(value)).async();
+    }
+
+    /**
+     * Sets an entry that is removed when this member leaves: when it closes, dies, or is cut off while a majority
+     * continues. The entry does not return with the member, so put it again from an {@link AvailabilityListener}. A
+     * later write to the key replaces the owner, and a write that is not ephemeral makes the entry permanent.
+     *
+     * @return the previous value
+     */
+    public Optional<V> putEphemeral(String key, V value) {
+        return set(key, EPHEMERAL, Optional.of(value)).await();
+    }
+
+    /** Runs {@link #putEphemeral} without blocking. */
+    public CompletableFuture<Optional<V>> putEphemeralAsync(String key, V value) {
+        return set(key, EPHEMERAL, Optional.of(value)).async();
+    }
+
+    /** Combines {@link #putEphemeral} with the condition and the result of {@link #putIfAbsent}. */
+    public Optional<V> putEphemeralIfAbsent(String key, V value) {
+        return set(key, EPHEMERAL | CONDITIONAL, Optional.of(value)).await();
+    }
+
+    /** Runs {@link #putEphemeralIfAbsent} without blocking. */
+    public CompletableFuture<Optional<V>> putEphemeralIfAbsentAsync(String key, V value) {
+        return set(key, EPHEMERAL | CONDITIONAL, Optional.of(value)).async();
+    }
+
+    /** Removes a key, and returns the previous value. */
+    public Optional<V> remove(String key) {
+        return set(key, 0, Optional.empty()).await();
+    }
+
+    /** Runs {@link #remove(String)} without blocking. */
+    public CompletableFuture<Optional<V>> removeAsync(String key) {
+        return set(key, 0, Optional.empty()).async();
+    }
+
+    /** Removes a key if it has the expected value, and returns whether it had. The encoded values are compared. */
+    public boolean remove(String key, V expected) {
+        return replace(key, expected, Optional.empty()).await();
+    }
+
+    /** Runs {@link #remove(String, Object)} without blocking. */
+    public CompletableFuture<Boolean> removeAsync(String key, V expected) {
+        return replace(key, expected, Optional.empty()).async();
+    }
+
+    /** Sets a key if it has the expected value, and returns whether it had. The encoded values are compared. */
+    public boolean compareAndSet(String key, V expected, V value) {
+        return replace(key, expected, Optional.of(value)).await();
+    }
+
+    /** Runs {@link #compareAndSet} without blocking. */
+    public CompletableFuture<Boolean> compareAndSetAsync(String key, V expected, V value) {
+        return replace(key, expected, Optional.of(value)).async();
+    }
+
+    private Operation<Optional<V>> set(String key, int flags, Optional<V> value) {
+        return objects.write(
+                limit -> Commands.put(table, Limits.checkKey(key), limit, flags, null, encodeIfPresent(value)),
+                previous -> decodePrevious(key, previous));
+    }
+
+    private Operation<Boolean> replace(String key, V expected, Optional<V> value) {
+        AtomicReference<byte[]> encoded = new AtomicReference<>();
+        return objects.write(
+                limit -> {
+                    encoded.set(encode(expected).clone());
+                    return Commands.put(
+                            table, Limits.checkKey(key), limit, CONDITIONAL, encoded.get(), encodeIfPresent(value));
+                },
+                previous -> Arrays.equals(previous, encoded.get()));
+    }
+
+    private byte @Nullable [] encodeIfPresent(Optional<V> value) {
+        return value.isPresent() ? encode(value.get()) : null;
+    }
+
+    private byte[] encode(V value) {
+        return Limits.checkValue(Objects.requireNonNull(
+                codec.encode(Objects.requireNonNull(value, "value")), "The codec returned null."));
+    }
+
+    private Optional<V> decode(byte @Nullable [] bytes) {
+        return bytes == null
+                ? Optional.empty()
+                : Optional.of(Objects.requireNonNull(codec.decode(bytes.clone()), "The codec returned null."));
+    }
+
+    /** The codec's own exception would look as if the write had failed. */
+    private Optional<V> decodePrevious(String key, byte @Nullable [] previous) {
+        try {
+            return decode(previous);
+        } catch (RuntimeException e) {
+            OutcomeUnknownException failure = new OutcomeUnknownException(
+                    CorosyncStatus.INTERRUPT,
+                    "The operation on the key " + key + " was applied, but the codec rejects the previous value.");
+            failure.initCause(e);
+            throw failure;
+        }
+    }
+
+    // ---- Watches
+
+    /**
+     * Reports the entries of this member's copy whose keys start with the prefix, and then their changes in order. A
+     * write that leaves the value unchanged is not reported. Does not block.
+     *
+     * <p>Changes are merged into one event per key when this member receives the whole state from another, and while
+     * more than {@link Limits#MAX_LISTENER_BACKLOG_BYTES} of events wait for the listener. The listener always arrives
+     * at the current entries. An exception from the listener or the codec is logged, and the next event follows.
+     *
+     * @param prefix "" for all keys
+     * @param listener runs on the callback executor, possibly after the write has returned
+     */
+    public Subscription watch(String prefix, MapListener<V> listener) {
+        Objects.requireNonNull(prefix, "prefix");
+        return objects.watch(
+                table,
+                name,
+                prefix,
+                (key, previous, value) -> listener.changed(new MapEvent<>(key, decode(previous), decode(value))));
+    }
+}

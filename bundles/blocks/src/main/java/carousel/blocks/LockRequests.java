@@ -1,0 +1,398 @@
+package carousel.blocks;
+
+import carousel.api.CorosyncStatus;
+import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.callbacks.SerialExecutor;
+import carousel.blocks.internal.objects.Commands.LockAction;
+import carousel.blocks.internal.objects.LockQueue;
+import carousel.blocks.internal.objects.LockQueue.Ticket;
+import carousel.blocks.internal.objects.Tree;
+import carousel.blocks.internal.replication.Member;
+import carousel.text.log.Futures;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One member's requests for locks. It sends commands until the replicated queues contain exactly the requests that a
+ * caller still wants, and turns a request at the head of a queue into a {@link LockHandle}. A command with an unknown
+ * outcome is simply repeated.
+ *
+ * <p>Thread-safe; no method blocks. All decisions are made in one serial executor that runs no application code.
+ */
+final class LockRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(LockRequests.class);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    /** The replicated queues. */
+    interface Queues {
+        /** Returns the local copy of the locks that have a holder. */
+        Tree<LockQueue> current();
+
+        /** Sends a command. The future completes after the local copy shows its effect. */
+        CompletableFuture<?> send(LockAction action, String name, long number);
+    }
+
+    private final Queues queues;
+    private final Callbacks callbacks;
+    private final Executor serial;
+    private final AtomicLong lastNumber;
+    private final AtomicInteger open = new AtomicInteger();
+    private final AtomicInteger held = new AtomicInteger();
+    private final AtomicLong acquired = new AtomicLong();
+    private final AtomicLong lost = new AtomicLong();
+
+    /** Counts the ends of availability as soon as they are reported, which invalidates all handles immediately. */
+    private final AtomicLong interruptions = new AtomicLong();
+
+    // Used only in the serial executor.
+    private final Map<Long, Request> requests = new LinkedHashMap<>();
+    private long handledInterruptions;
+    private @Nullable RuntimeException end;
+
+    /** This member, or null while it is not available. */
+    private @Nullable Member self;
+
+    /** @param lastNumber a number above those that an earlier process with the same member identity has used */
+    LockRequests(Queues queues, Callbacks callbacks, long lastNumber) {
+        this.queues = queues;
+        this.callbacks = callbacks;
+        this.lastNumber = new AtomicLong(lastNumber);
+        serial = new SerialExecutor(callbacks::runOwn);
+    }
+
+    /** One attempt to get a lock, and then the possession of it. Its futures run no application code. */
+    final class Request {
+        /** Completes with the handle, or empty if the lock was not free in time or the request was withdrawn. */
+        final CompletableFuture<Optional<LockHandle>> outcome = new CompletableFuture<>();
+
+        /** Completes when the lock is lost, and is cancelled when it is released. */
+        final CompletableFuture<Void> loss = new CompletableFuture<>();
+
+        /** Completes when the ticket is removed, or when that has to wait for a majority. */
+        private final CompletableFuture<Void> removal = new CompletableFuture<>();
+
+        private final String name;
+        private final long number;
+        private final boolean onlyIfFree;
+        private final AtomicBoolean isEnded = new AtomicBoolean();
+        private volatile long interruptionsAtGrant;
+        private volatile boolean isOverLimit;
+
+        // Used only in the serial executor.
+        private Runnable cancelTimer = () -> {};
+        private @Nullable LockHandle handle;
+        private boolean isWanted = true;
+        private boolean mayBeQueued;
+        private boolean isSending;
+
+        private Request(String name, long number, boolean onlyIfFree) {
+            this.name = name;
+            this.number = number;
+            this.onlyIfFree = onlyIfFree;
+        }
+
+        /** Returns whether the request was rejected because of {@link Limits#MAX_LOCK_REQUESTS}. */
+        boolean isOverLimit() {
+            return isOverLimit;
+        }
+
+        boolean isHeld() {
+            return !isEnded.get() && interruptionsAtGrant == interruptions.get();
+        }
+
+        /**
+         * Returns a future for the application. If the application completes it first, for example by cancelling it, no
+         * caller will see the handle, so the request is withdrawn.
+         */
+        <T> CompletableFuture<T> deliver(Function<Optional<LockHandle>, T> conversion) {
+            CompletableFuture<T> converted = outcome.thenApply(conversion);
+            CompletableFuture<T> result = callbacks.toApplication(converted);
+            Futures.whenDone(result, LOG, "Withdrawing a lock request", (value, failure) -> {
+                boolean isDelivered = failure == null
+                        && converted.isDone()
+                        && !converted.isCompletedExceptionally()
+                        && converted.join().equals(value);
+                if (!isDelivered) {
+                    Futures.ignore(release());
+                }
+            });
+            return result;
+        }
+
+        /** Releases the lock or withdraws the request, whichever applies by then. */
+        CompletableFuture<Void> release() {
+            boolean wasLost = !isHeld();
+            if (isEnded.compareAndSet(false, true)) {
+                serial.execute(() -> {
+                    abandon(this, wasLost);
+                    advance(this);
+                });
+            }
+            return removal;
+        }
+    }
+
+    /**
+     * Requests a lock.
+     *
+     * @param timeout how long to wait: null for no limit, or zero to take the lock only if it is free
+     */
+    Request request(String name, @Nullable Duration timeout) {
+        boolean onlyIfFree = timeout != null && (timeout.isZero() || timeout.isNegative());
+        Request request = new Request(name, lastNumber.incrementAndGet(), onlyIfFree);
+        if (open.incrementAndGet() > Limits.MAX_LOCK_REQUESTS) {
+            open.decrementAndGet();
+            request.isOverLimit = true;
+            request.isEnded.set(true);
+            request.outcome.completeExceptionally(Limits.tooManyLockRequests());
+            return request;
+        }
+        serial.execute(() -> {
+            requests.put(request.number, request);
+            if (timeout != null && !onlyIfFree) {
+                request.cancelTimer = callbacks.schedule(timeout, () -> serial.execute(() -> expire(request)));
+            }
+            advance(request);
+        });
+        return request;
+    }
+
+    private void expire(Request request) {
+        if (!request.outcome.isDone()) {
+            abandon(request, false);
+            advance(request);
+        }
+    }
+
+    // ---- Events of the state machine
+
+    void available(Member member) {
+        serial.execute(() -> {
+            self = member;
+            advanceAll();
+        });
+    }
+
+    void unavailable() {
+        interruptions.incrementAndGet();
+        serial.execute(() -> {
+            handledInterruptions++;
+            self = null;
+            advanceAll();
+        });
+    }
+
+    /** Reports that a lock has a new holder. */
+    void granted(String name, Ticket holder) {
+        serial.execute(() -> advanceHolder(name, holder));
+    }
+
+    /** Reports that any queue may have changed. */
+    void replaced() {
+        serial.execute(this::advanceAll);
+    }
+
+    /** Fails the current and all later requests, because the member has left its group. */
+    void terminate(RuntimeException reason) {
+        serial.execute(() -> {
+            end = reason;
+            advanceAll();
+        });
+    }
+
+    // ---- In the serial executor
+
+    private void advanceAll() {
+        List.copyOf(requests.values()).forEach(this::advance);
+        for (Map.Entry<String, LockQueue> lock : queues.current().entries()) {
+            advanceHolder(lock.getKey(), Objects.requireNonNull(lock.getValue().holder()));
+        }
+    }
+
+    private void advanceHolder(String name, Ticket holder) {
+        if (!holder.member().equals(self)) {
+            return;
+        }
+        Request request = requests.get(holder.number());
+        if (request == null && holder.equals(queue(name).holder())) {
+            // No caller waits for this ticket, which an earlier process with the same identity may have left behind.
+            request = new Request(name, holder.number(), false);
+            request.mayBeQueued = true;
+            abandon(request, false);
+            open.incrementAndGet();
+            requests.put(request.number, request);
+        }
+        if (request != null) {
+            advance(request);
+        }
+    }
+
+    private LockQueue queue(String name) {
+        return Objects.requireNonNullElse(queues.current().get(name), LockQueue.FREE);
+    }
+
+    /** Takes the next step for a request. Calling it again without a reason does no harm. */
+    private void advance(Request request) {
+        if (end != null) {
+            request.outcome.completeExceptionally(end);
+            abandon(request, true);
+            forget(request);
+            return;
+        }
+        LockQueue queue = queue(request.name);
+        Ticket ticket = self == null ? null : new Ticket(request.number, self);
+        boolean isFirst = ticket != null && ticket.equals(queue.holder());
+        LockHandle handle = request.handle;
+        if (handle != null && !(isFirst && queue.token() == handle.fencingToken())) {
+            abandon(request, true);
+        }
+        if (!request.isWanted) {
+            withdraw(request);
+            return;
+        }
+        if (handle != null || request.isSending) {
+            return;
+        }
+        if (isFirst) {
+            grant(request, queue.token());
+        } else if (request.onlyIfFree) {
+            tryOnce(request);
+        } else if (ticket != null && !(request.mayBeQueued && queue.tickets().contains(ticket))) {
+            send(request, LockAction.ENQUEUE); // Also after the majority has dropped the ticket during a partition.
+        }
+    }
+
+    private void tryOnce(Request request) {
+        if (request.mayBeQueued) { // The attempt was applied, and did not get the lock or has already lost it.
+            abandon(request, false);
+            request.mayBeQueued = self == null; // An available member has just seen that the ticket is not the first.
+            withdraw(request);
+        } else {
+            send(request, LockAction.ENQUEUE_IF_FREE);
+        }
+    }
+
+    private void grant(Request request, long token) {
+        LockHandle handle = new LockHandle(request, token, callbacks);
+        request.handle = handle;
+        request.interruptionsAtGrant = handledInterruptions;
+        request.cancelTimer.run();
+        held.incrementAndGet();
+        acquired.incrementAndGet();
+        request.outcome.complete(Optional.of(handle));
+    }
+
+    /** Ends the caller's part of a request. Its ticket may still have to be removed. */
+    private void abandon(Request request, boolean isLost) {
+        request.isEnded.set(true);
+        request.isWanted = false;
+        request.cancelTimer.run();
+        request.outcome.complete(Optional.empty());
+        if (request.handle == null) {
+            return;
+        }
+        request.handle = null;
+        held.decrementAndGet();
+        if (isLost) {
+            lost.incrementAndGet();
+            request.loss.complete(null);
+        } else {
+            request.loss.cancel(false);
+        }
+    }
+
+    private void withdraw(Request request) {
+        if (!request.mayBeQueued) {
+            forget(request);
+        } else if (self == null) {
+            request.removal.complete(null);
+        } else if (!request.isSending) {
+            send(request, LockAction.RELEASE);
+        }
+    }
+
+    private void forget(Request request) {
+        if (requests.remove(request.number, request)) {
+            open.decrementAndGet();
+        }
+        request.removal.complete(null);
+    }
+
+    private void send(Request request, LockAction action) {
+        boolean mayHaveBeenQueued = request.mayBeQueued;
+        request.isSending = true;
+        request.mayBeQueued = true;
+        Futures.whenDone(
+                queues.send(action, request.name, request.number),
+                LOG,
+                "Changing a lock",
+                (result, failure) -> serial.execute(() -> {
+                    if (failure == null) {
+                        request.mayBeQueued = action != LockAction.RELEASE;
+                        resume(request);
+                    } else {
+                        failed(request, Callbacks.cause(failure), mayHaveBeenQueued);
+                    }
+                }));
+    }
+
+    private void resume(Request request) {
+        request.isSending = false;
+        advance(request);
+    }
+
+    private void failed(Request request, Throwable failure, boolean mayHaveBeenQueued) {
+        if (failure instanceof NotAppliedException) {
+            request.mayBeQueued = mayHaveBeenQueued;
+        }
+        if (request.onlyIfFree && request.isWanted) {
+            request.outcome.completeExceptionally(
+                    failure instanceof OutcomeUnknownException
+                            ? new NotAppliedException(
+                                    CorosyncStatus.TRY_AGAIN,
+                                    "The request for the lock was withdrawn. " + failure.getMessage())
+                            : failure);
+            abandon(request, false);
+        }
+        if (!request.isWanted) {
+            request.removal.complete(null);
+            if (!request.mayBeQueued) {
+                forget(request);
+                return;
+            }
+        }
+        callbacks.schedule(RETRY_DELAY, () -> serial.execute(() -> resume(request)));
+    }
+
+    // ---- Statistics
+
+    int held() {
+        return held.get();
+    }
+
+    /** Returns the number of requests that wait for a lock or for their removal. */
+    int waiting() {
+        return Math.max(0, open.get() - held.get());
+    }
+
+    long acquired() {
+        return acquired.get();
+    }
+
+    long lost() {
+        return lost.get();
+    }
+}

@@ -1,0 +1,245 @@
+package carousel.blocks;
+
+import carousel.api.CorosyncStatus;
+import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.objects.Commands;
+import carousel.blocks.internal.objects.LockQueue;
+import carousel.blocks.internal.objects.ObjectMachine;
+import carousel.blocks.internal.objects.SharedState;
+import carousel.blocks.internal.objects.Tree;
+import carousel.blocks.internal.replication.Machine;
+import carousel.blocks.internal.replication.Member;
+import carousel.blocks.internal.replication.Replica;
+import carousel.blocks.internal.replication.ReplicaStatus;
+import carousel.text.log.Futures;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the maps, counters and locks of one {@link Coordinator} to its replica. Thread-safe. */
+final class SharedObjects {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+
+    /** Converts the value that a write has found into the result for the caller. */
+    @FunctionalInterface
+    interface WriteResult<T> {
+        T from(byte @Nullable [] previous);
+    }
+
+    private final Callbacks callbacks;
+    private final long maxStateBytes;
+    private final ObjectMachine machine = new ObjectMachine(new Observer());
+    private final LockRequests locks;
+    private final AvailabilityEvents availability;
+    private final Replica replica;
+
+    /** The watches of each table. The lists are immutable. */
+    private final Map<String, List<Watch<byte[]>>> watches = new ConcurrentHashMap<>();
+
+    private final AtomicInteger pendingFutures = new AtomicInteger();
+    private final LongAdder completed = new LongAdder();
+    private final LongAdder notApplied = new LongAdder();
+    private final LongAdder unknown = new LongAdder();
+    private volatile boolean isLoaded;
+
+    /** @param opener opens a replica whose futures complete on a direct executor */
+    SharedObjects(Function<Machine, Replica> opener, Callbacks callbacks, long maxStateBytes) {
+        this.callbacks = callbacks;
+        this.maxStateBytes = maxStateBytes;
+        availability = new AvailabilityEvents(callbacks);
+        locks = new LockRequests(new Queues(), callbacks, 0); // The incarnation makes the tickets of a process unique.
+        replica = opener.apply(machine);
+        Futures.whenDone(replica.closed(), LOG, "Ending the lock requests", (closed, failure) -> {
+            ReplicaStatus last = replica.status();
+            locks.terminate(
+                    new NotAppliedException(Failures.status(last.state(), CorosyncStatus.LIBRARY), last.reason()));
+        });
+    }
+
+    Replica replica() {
+        return replica;
+    }
+
+    Callbacks callbacks() {
+        return callbacks;
+    }
+
+    LockRequests locks() {
+        return locks;
+    }
+
+    AvailabilityEvents availability() {
+        return availability;
+    }
+
+    /** Returns the local state, unless this member has not received it yet. */
+    SharedState localState() {
+        if (!isLoaded) {
+            throw new NotAppliedException(
+                    CorosyncStatus.TRY_AGAIN,
+                    "This member has not received the state yet. "
+                            + replica.status().reason());
+        }
+        return machine.state();
+    }
+
+    /** Returns a linearizable read. */
+    <T> Operation<T> read(Function<SharedState, T> query) {
+        return new Operation<>(
+                () -> count(translate(replica.readBarrier()).handle((done, failure) -> {
+                    if (failure != null) { // A read has no effect, so it can always be repeated.
+                        throw asNotApplied(Callbacks.cause(failure));
+                    }
+                    return () -> query.apply(machine.state());
+                })),
+                false,
+                callbacks,
+                pendingFutures);
+    }
+
+    private static RuntimeException asNotApplied(Throwable failure) {
+        return failure instanceof OutcomeUnknownException timeout
+                ? new NotAppliedException(CorosyncStatus.TRY_AGAIN, String.valueOf(timeout.getMessage()))
+                : Operation.unchecked(failure);
+    }
+
+    /**
+     * Returns a write to a map or counter.
+     *
+     * @param command builds the command from the limit of the state's size, and may throw
+     */
+    <T> Operation<T> write(LongFunction<ByteBuffer> command, WriteResult<T> result) {
+        return new Operation<>(
+                () -> count(translate(replica.submit(command.apply(maxStateBytes)))
+                        .thenApply(response -> {
+                            if (Commands.isFull(response)) {
+                                throw Limits.stateFull("maxStateBytes", maxStateBytes);
+                            }
+                            return () -> result.from(Commands.previous(response));
+                        })),
+                true,
+                callbacks,
+                pendingFutures);
+    }
+
+    private <T> CompletableFuture<Supplier<T>> count(CompletableFuture<Supplier<T>> operation) {
+        return operation.whenComplete((lastStep, failure) -> {
+            if (failure == null) {
+                completed.increment();
+            } else {
+                (Callbacks.cause(failure) instanceof NotAppliedException ? notApplied : unknown).increment();
+            }
+        });
+    }
+
+    /** Replaces the failures of the replica with the public exceptions. */
+    static <T extends @Nullable Object> CompletableFuture<T> translate(CompletableFuture<T> operation) {
+        return operation.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.translate(failure)));
+    }
+
+    Subscription watch(String table, String mapName, String prefix, Watch.Receiver<byte[]> receiver) {
+        Watch<byte[]> watch = new Watch<>(
+                mapName, prefix, () -> machine.state().table(table), value -> value.length, receiver, callbacks);
+        watches.merge(table, List.of(watch), (present, added) -> {
+            List<Watch<byte[]>> all = new ArrayList<>(present);
+            all.addAll(added);
+            return all;
+        });
+        watch.start();
+        return () -> {
+            watch.close();
+            watches.computeIfPresent(table, (name, present) -> {
+                List<Watch<byte[]>> rest = new ArrayList<>(present);
+                rest.remove(watch);
+                return rest.isEmpty() ? null : rest;
+            });
+        };
+    }
+
+    CoordinatorStatus status() {
+        ReplicaStatus status = replica.status();
+        return new CoordinatorStatus(
+                CoordinatorStatus.State.valueOf(status.state().name()),
+                status.reason(),
+                Optional.ofNullable(status.conflict()),
+                status.voters(),
+                status.presentVoters(),
+                machine.state().bytes(),
+                maxStateBytes,
+                locks.held(),
+                locks.waiting(),
+                status.pendingCommands(),
+                completed.sum(),
+                notApplied.sum(),
+                unknown.sum(),
+                locks.acquired(),
+                locks.lost(),
+                callbacks.listenerFailures());
+    }
+
+    private final class Queues implements LockRequests.Queues {
+        @Override
+        public Tree<LockQueue> current() {
+            return machine.state().locks();
+        }
+
+        @Override
+        public CompletableFuture<?> send(Commands.LockAction action, String name, long number) {
+            return translate(replica.submit(Commands.lock(action, name, number)));
+        }
+    }
+
+    private final class Observer implements ObjectMachine.Observer {
+        private @Nullable Member self;
+
+        @Override
+        public void entryChanged(String table, String key) {
+            for (Watch<byte[]> watch : watches.getOrDefault(table, List.of())) {
+                watch.entryChanged(key);
+            }
+        }
+
+        @Override
+        public void lockGranted(String name, LockQueue.Ticket holder) {
+            if (holder.member().equals(self)) {
+                locks.granted(name, holder);
+            }
+        }
+
+        @Override
+        public void replaced() {
+            watches.values().forEach(ofTable -> ofTable.forEach(Watch::replaced));
+            locks.replaced();
+        }
+
+        @Override
+        public void available(Member member) {
+            if (self != null && !self.equals(member)) {
+                unavailable(); // The group has dropped this member's locks and ephemeral entries in between.
+            }
+            self = member;
+            isLoaded = true;
+            locks.available(member);
+            availability.set(true);
+        }
+
+        @Override
+        public void unavailable() {
+            self = null;
+            locks.unavailable();
+            availability.set(false);
+        }
+    }
+}

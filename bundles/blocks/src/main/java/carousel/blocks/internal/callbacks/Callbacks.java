@@ -1,0 +1,168 @@
+package carousel.blocks.internal.callbacks;
+
+import carousel.blocks.internal.replication.CallbackExecutor;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides on which threads callbacks, completions and timeouts run. No method runs a task on the calling thread, so all
+ * may be called with a lock held. Thread-safe.
+ *
+ * <p>The threads exit when they are idle. There is nothing to close, and futures can still fail after their owner has
+ * been closed.
+ */
+public final class Callbacks {
+    private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
+    private static final long IDLE_SECONDS = 2;
+    private static final long FULLY_LOGGED_FAILURES = 16;
+    private static final ScheduledThreadPoolExecutor TIMERS = timers();
+
+    /** Runs tasks after a delay. */
+    @FunctionalInterface
+    public interface Timer {
+        /** Schedules a task, and returns the action that cancels it. */
+        Runnable schedule(Duration delay, Runnable task);
+    }
+
+    private final Executor own;
+    private final @Nullable Executor application;
+    private final Timer timer;
+    private final AtomicLong listenerFailures = new AtomicLong();
+
+    /**
+     * Creates an instance on the given threads, for example those of a simulation.
+     *
+     * @param own runs each task without waiting for other tasks
+     * @param application runs the application's callbacks, or null to run them on {@code own}
+     */
+    public Callbacks(Executor own, @Nullable Executor application, Timer timer) {
+        this.own = own;
+        this.application = application;
+        this.timer = timer;
+    }
+
+    /**
+     * Creates an instance on the daemon threads that all groups share.
+     *
+     * @param application runs the application's callbacks, or null to run them on those threads
+     */
+    public static Callbacks create(@Nullable Executor application) {
+        return new Callbacks(CallbackExecutor.SHARED, application, (delay, task) -> {
+            Future<?> scheduled = TIMERS.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+            return () -> scheduled.cancel(false);
+        });
+    }
+
+    private static ScheduledThreadPoolExecutor timers() {
+        ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "carousel-timeouts");
+            thread.setDaemon(true);
+            return thread;
+        });
+        timers.setRemoveOnCancelPolicy(true);
+        timers.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        timers.allowCoreThreadTimeOut(true);
+        return timers;
+    }
+
+    /** Runs a task that must not wait for the application's executor. */
+    public void runOwn(Runnable task) {
+        own.execute(task);
+    }
+
+    /** Runs a task that calls application code. */
+    public void runApplication(Runnable task) {
+        Executor target = application;
+        if (target == null) {
+            own.execute(task);
+            return;
+        }
+        // The application's executor may block or run the task on its caller, so the caller is one of the own threads.
+        own.execute(() -> {
+            try {
+                target.execute(task);
+            } catch (RejectedExecutionException e) { // The executor is full or shut down. Futures must still complete.
+                task.run();
+            }
+        });
+    }
+
+    /** Runs a task on the own threads after a delay, and returns the action that cancels it. */
+    public Runnable schedule(Duration delay, Runnable task) {
+        return timer.schedule(delay, () -> own.execute(task));
+    }
+
+    /** Returns a future that gets the outcome of {@code source} on the application's executor. */
+    public <T extends @Nullable Object> CompletableFuture<T> toApplication(CompletableFuture<T> source) {
+        return relay(source, this::runApplication);
+    }
+
+    /** Returns a future that gets the outcome of {@code source} on the own threads. */
+    public <T extends @Nullable Object> CompletableFuture<T> toOwn(CompletableFuture<T> source) {
+        return relay(source, own);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The result receives every outcome.
+    private static <T extends @Nullable Object> CompletableFuture<T> relay(
+            CompletableFuture<T> source, Executor executor) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        // The result has no dependent actions yet, so an outcome that is known already can be set on this thread.
+        Executor completer = source.isDone() ? Runnable::run : executor;
+        source.whenComplete((value, failure) -> completer.execute(() -> {
+            if (failure == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(cause(failure));
+            }
+        }));
+        return result;
+    }
+
+    /** Removes the wrapper that a dependent future puts around a failure. */
+    public static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /**
+     * Calls a listener of the application on the current thread. A failure is counted and logged. The log has the first
+     * failures and then ever fewer, because a listener may fail for each change.
+     *
+     * @param listener names the listener in the log
+     * @return false if the listener threw
+     */
+    public boolean callListener(String listener, Runnable call) {
+        try {
+            call.run();
+            return true;
+        } catch (Throwable failure) { // Errors too: a failed assertion must not end the delivery of events.
+            long count = listenerFailures.incrementAndGet();
+            if (count <= FULLY_LOGGED_FAILURES || Long.bitCount(count) == 1) {
+                LOG.error("The {} threw an exception (listener failure number {})", listener, count, failure);
+            }
+            return false;
+        }
+    }
+
+    /** Returns how often {@link #callListener} has failed. */
+    public long listenerFailures() {
+        return listenerFailures.get();
+    }
+
+    static void runLoggingFailure(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable failure) { // The tasks that are queued after this one must still run.
+            LOG.error("A callback failed", failure);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package carousel.blocks.internal.objects;
+
+import carousel.blocks.internal.objects.LockQueue.Ticket;
+import carousel.blocks.internal.objects.SharedState.Ephemeral;
+import carousel.blocks.internal.replication.Machine;
+import carousel.blocks.internal.replication.Member;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Applies {@link Commands} to a {@link SharedState}. It runs no application code and never blocks. */
+public final class ObjectMachine implements Machine {
+    private static final byte[] NO_RESULT = {};
+
+    /** Learns of changes on the machine's thread, after {@link #state} shows them. Its methods must not block. */
+    public interface Observer {
+        /** Reports that one entry may have changed. */
+        void entryChanged(String table, String key);
+
+        /** Reports that a lock has a new holder. */
+        void lockGranted(String name, Ticket holder);
+
+        /** Reports that a snapshot has replaced the whole state. */
+        void replaced();
+
+        /** See {@link Machine#available}. */
+        void available(Member self);
+
+        /** See {@link Machine#unavailable}. */
+        void unavailable();
+    }
+
+    private final Observer observer;
+
+    /** Written only by the machine's thread. */
+    private volatile SharedState state = SharedState.EMPTY;
+
+    /** Creates a machine with an empty state. */
+    public ObjectMachine(Observer observer) {
+        this.observer = observer;
+    }
+
+    /** Returns the current state. Any thread may call this method. */
+    public SharedState state() {
+        return state;
+    }
+
+    @Override
+    public byte[] apply(Member sender, long stamp, ByteBuffer command) {
+        byte kind = command.get();
+        return switch (kind) {
+            case Commands.PUT, Commands.ADD -> changeEntry(kind, sender, command);
+            case Commands.ENQUEUE, Commands.ENQUEUE_IF_FREE, Commands.RELEASE -> {
+                changeLock(kind, Fields.getString(command), new Ticket(command.getLong(), sender), stamp);
+                yield NO_RESULT;
+            }
+            // A runtime exception would skip a command that newer members apply. An error makes this member leave.
+            default ->
+                throw new LinkageError("A command of the unknown kind " + kind + " was sent by " + sender.address()
+                        + ". That member runs a newer release, so upgrade this one.");
+        };
+    }
+
+    private byte[] changeEntry(byte kind, Member sender, ByteBuffer command) {
+        String table = Fields.getString(command);
+        String key = Fields.getString(command);
+        long limitBytes = command.getLong();
+        byte[] previous = state.table(table).get(key);
+        boolean fits = true;
+        if (kind == Commands.ADD) {
+            byte[] sum = Commands.encodeCount(Commands.decodeCount(previous) + command.getLong());
+            fits = set(table, key, sum, null, limitBytes);
+        } else {
+            byte flags = command.get();
+            byte[] expected = Fields.getArray(command);
+            byte[] value = Fields.getArray(command);
+            if ((flags & Commands.CONDITIONAL) == 0 || Arrays.equals(previous, expected)) {
+                fits = set(table, key, value, (flags & Commands.EPHEMERAL) == 0 ? null : sender, limitBytes);
+            }
+        }
+        return fits ? new Fields().putArray(previous).toArray() : NO_RESULT;
+    }
+
+    /** Returns false if the change would grow the state beyond the limit. A state above the limit can still shrink. */
+    private boolean set(String table, String key, byte @Nullable [] value, @Nullable Member owner, long limitBytes) {
+        SharedState next = state.withEntry(table, key, value);
+        if (owner != null && value != null) {
+            next = next.withOwner(table, key, owner);
+        }
+        if (next.bytes() > limitBytes && next.bytes() > state.bytes()) {
+            return false;
+        }
+        state = next;
+        observer.entryChanged(table, key);
+        return true;
+    }
+
+    private void changeLock(byte kind, String name, Ticket ticket, long stamp) {
+        LockQueue queue = state.lock(name);
+        if (kind == Commands.RELEASE) {
+            setLock(name, queue.without(ticket::equals, stamp));
+        } else if (kind == Commands.ENQUEUE || queue.holder() == null) {
+            setLock(name, queue.with(ticket, stamp));
+        }
+    }
+
+    private void setLock(String name, LockQueue queue) {
+        LockQueue before = state.lock(name);
+        state = state.withLock(name, queue);
+        Ticket holder = queue.holder();
+        if (holder != null && !holder.equals(before.holder())) {
+            observer.lockGranted(name, holder);
+        }
+    }
+
+    @Override
+    public void membersChanged(List<Member> members, long stamp) {
+        Set<Member> present = Set.copyOf(members);
+        // Entries go first, so that the next holder of a lock does not see those of a departed holder.
+        for (Map.Entry<String, Ephemeral> entry : state.ephemerals().entries()) {
+            Ephemeral ephemeral = entry.getValue();
+            if (!present.contains(ephemeral.owner())) {
+                set(ephemeral.table(), ephemeral.key(), null, null, Long.MAX_VALUE);
+            }
+        }
+        for (Map.Entry<String, LockQueue> lock : state.locks().entries()) {
+            setLock(lock.getKey(), lock.getValue().without(ticket -> !present.contains(ticket.member()), stamp));
+        }
+    }
+
+    @Override
+    public void available(Member self) {
+        observer.available(self);
+    }
+
+    @Override
+    public void unavailable() {
+        observer.unavailable();
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return new StateChunks.Writer(state);
+    }
+
+    @Override
+    public Restore restore() {
+        return new StateChunks.Reader(restored -> {
+            state = restored;
+            observer.replaced();
+        });
+    }
+}

@@ -1,0 +1,142 @@
+package carousel.blocks.internal.objects;
+
+import static java.util.Collections.emptyIterator;
+
+import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.objects.LockQueue.Ticket;
+import carousel.blocks.internal.objects.SharedState.Ephemeral;
+import carousel.blocks.internal.replication.Member;
+import carousel.blocks.internal.replication.Snapshots;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshot format of a {@link SharedState}. Snapshots are stored on disk, so a change needs a new kind of record.
+ * Each chunk is a sequence of whole records in the encoding of {@link Fields}.
+ *
+ * <pre>
+ * u8 1  TABLE      string name; applies to the entries that follow
+ * u8 2  ENTRY      string key, array value
+ * u8 3  EPHEMERAL  string table, string key, member owner; follows its entry
+ * u8 4  TICKET     i64 number, member
+ * u8 5  LOCK       string name, i64 token; takes the tickets since the previous lock
+ * member           i32 node id, i32 process id, i64 incarnation
+ * </pre>
+ */
+final class StateChunks {
+    private static final byte TABLE = 1;
+    private static final byte ENTRY = 2;
+    private static final byte EPHEMERAL = 3;
+    private static final byte TICKET = 4;
+    private static final byte LOCK = 5;
+
+    private StateChunks() {}
+
+    /** Encodes one chunk at a time, so that it needs no more memory than that. */
+    static final class Writer implements Snapshots.Snapshot {
+        private final Iterator<Map.Entry<String, Tree<byte[]>>> tables;
+        private final Iterator<Map.Entry<String, Ephemeral>> ephemerals;
+        private final Iterator<Map.Entry<String, LockQueue>> locks;
+        private Iterator<Map.Entry<String, byte[]>> entries = emptyIterator();
+        private Iterator<Ticket> tickets = emptyIterator();
+        private Map.@Nullable Entry<String, LockQueue> lock;
+
+        Writer(SharedState state) {
+            tables = state.tables().entries().iterator();
+            ephemerals = state.ephemerals().entries().iterator();
+            locks = state.locks().entries().iterator();
+        }
+
+        @Override
+        public byte @Nullable [] nextChunk() {
+            Fields chunk = new Fields();
+            boolean hasMore = true;
+            while (hasMore && chunk.size() < Snapshots.CHUNK_BYTES) {
+                hasMore = advance(chunk);
+            }
+            return chunk.size() == 0 ? null : chunk.toArray();
+        }
+
+        /** Writes at most one record. Returns false at the end of the state. */
+        private boolean advance(Fields chunk) {
+            if (entries.hasNext()) {
+                Map.Entry<String, byte[]> entry = entries.next();
+                chunk.putByte(ENTRY).putString(entry.getKey()).putArray(entry.getValue());
+            } else if (tables.hasNext()) {
+                Map.Entry<String, Tree<byte[]>> table = tables.next();
+                chunk.putByte(TABLE).putString(table.getKey());
+                entries = table.getValue().entries().iterator();
+            } else if (ephemerals.hasNext()) {
+                Ephemeral entry = ephemerals.next().getValue();
+                put(chunk.putByte(EPHEMERAL).putString(entry.table()).putString(entry.key()), entry.owner());
+            } else if (tickets.hasNext()) {
+                Ticket ticket = tickets.next();
+                put(chunk.putByte(TICKET).putLong(ticket.number()), ticket.member());
+            } else if (lock != null) {
+                chunk.putByte(LOCK)
+                        .putString(lock.getKey())
+                        .putLong(lock.getValue().token());
+                lock = null;
+            } else if (locks.hasNext()) {
+                lock = locks.next();
+                tickets = lock.getValue().tickets().iterator();
+            } else {
+                return false;
+            }
+            return true;
+        }
+
+        private static void put(Fields chunk, Member member) {
+            chunk.putInt(member.address().nodeId())
+                    .putInt(member.address().processId())
+                    .putLong(member.incarnation());
+        }
+    }
+
+    /** Builds a state from chunks, and passes it on when it is complete. */
+    static final class Reader implements Snapshots.Restore {
+        private final Consumer<SharedState> target;
+        private SharedState state = SharedState.EMPTY;
+        private String table = "";
+        private List<Ticket> tickets = new ArrayList<>();
+
+        Reader(Consumer<SharedState> target) {
+            this.target = target;
+        }
+
+        @Override
+        public void addChunk(byte[] chunk) {
+            for (ByteBuffer source = ByteBuffer.wrap(chunk); source.hasRemaining(); ) {
+                byte kind = source.get();
+                switch (kind) {
+                    case TABLE -> table = Fields.getString(source);
+                    case ENTRY -> state = state.withEntry(table, Fields.getString(source), Fields.getArray(source));
+                    case EPHEMERAL ->
+                        state = state.withOwner(Fields.getString(source), Fields.getString(source), member(source));
+                    case TICKET -> tickets.add(new Ticket(source.getLong(), member(source)));
+                    case LOCK -> {
+                        state = state.withLock(Fields.getString(source), new LockQueue(tickets, source.getLong()));
+                        tickets = new ArrayList<>();
+                    }
+                    default ->
+                        throw new IllegalArgumentException("The snapshot has a record of the unknown kind " + kind
+                                + ". It was written by a newer release, so upgrade this member.");
+                }
+            }
+        }
+
+        private static Member member(ByteBuffer source) {
+            return new Member(new GroupMember(source.getInt(), source.getInt()), source.getLong());
+        }
+
+        @Override
+        public void finish() {
+            target.accept(state);
+        }
+    }
+}

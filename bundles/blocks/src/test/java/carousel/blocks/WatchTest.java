@@ -1,0 +1,105 @@
+package carousel.blocks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.objects.Tree;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests the queues of listeners. A listener is blocked for as long as the test runs no task. */
+class WatchTest {
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Callbacks callbacks = new Callbacks(tasks::add, null, (delay, task) -> () -> {});
+    private Tree<Integer> map = Tree.empty();
+
+    private void runTasks() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
+
+    /** Each value counts as one MiB, so a few changes fill the backlog. */
+    private Watch<Integer> start(String prefix, Watch.Receiver<Integer> receiver) {
+        Watch<Integer> watch = new Watch<>("map", prefix, () -> map, value -> 1 << 20, receiver, callbacks);
+        watch.start();
+        return watch;
+    }
+
+    private void set(Watch<Integer> watch, String key, @Nullable Integer value) {
+        map = map.with(key, value);
+        watch.entryChanged(key);
+    }
+
+    @Test
+    void reportsPresentEntriesAndThenEachChangeDespiteFailures() {
+        map = map.with("a1", 1).with("b", 1);
+        List<String> events = new ArrayList<>();
+        Watch<Integer> watch = start("a", (key, previous, value) -> {
+            events.add(key + " " + previous + " " + value);
+            throw new AssertionError("This listener fails on purpose.");
+        });
+        set(watch, "a1", 2);
+        set(watch, "a1", 2);
+        set(watch, "b", 2);
+        set(watch, "a1", null);
+        runTasks();
+        set(watch, "a2", 1);
+        watch.close();
+        runTasks();
+        assertEquals(List.of("a1 null 1", "a1 1 2", "a1 2 null"), events);
+        assertEquals(3, callbacks.listenerFailures());
+    }
+
+    @Test
+    void blockedListenerGetsFewEventsAndArrivesAtTheCurrentEntries() {
+        Map<String, Integer> copy = new HashMap<>();
+        List<Boolean> isConsistent = new ArrayList<>();
+        Watch<Integer> watch = start("", (key, previous, value) -> {
+            isConsistent.add(Objects.equals(previous, value == null ? copy.remove(key) : copy.put(key, value)));
+        });
+        Random random = new Random(1);
+        for (int round = 0; round < 100; round++) {
+            for (int i = random.nextInt(500); i > 0; i--) {
+                set(watch, "key" + random.nextInt(10), random.nextInt(3) == 0 ? null : i);
+                if (random.nextInt(100) == 0) {
+                    map = Tree.<Integer>empty().with("key" + random.nextInt(10), -i);
+                    watch.replaced();
+                }
+            }
+            isConsistent.clear();
+            runTasks();
+            assertTrue(isConsistent.size() <= 16 + 10 && !isConsistent.contains(false), isConsistent.toString());
+            Map<String, Integer> expected = new HashMap<>();
+            map.entries().forEach(entry -> expected.put(entry.getKey(), entry.getValue()));
+            assertEquals(expected, copy);
+        }
+    }
+
+    @Test
+    void blockedAvailabilityListenerGetsAlternatingValuesUpToTheCurrentOne() {
+        for (int changes : new int[] {1000, 1001}) {
+            AvailabilityEvents availability = new AvailabilityEvents(callbacks);
+            List<Boolean> events = new ArrayList<>();
+            availability.subscribe(events::add);
+            for (int i = 0; i < changes; i++) {
+                availability.set(!availability.isAvailable());
+            }
+            runTasks();
+            assertTrue(events.size() < 100, events.size() + " events");
+            for (int i = 0; i < events.size(); i++) {
+                assertEquals(i % 2 == 1, events.get(i));
+            }
+            assertEquals(availability.isAvailable(), events.get(events.size() - 1));
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package carousel.blocks.internal.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.objects.Commands.LockAction;
+import carousel.blocks.internal.objects.LockQueue.Ticket;
+import carousel.blocks.internal.replication.Member;
+import carousel.blocks.internal.replication.Snapshots;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class ObjectMachineTest {
+    private static final Member ONE = new Member(new GroupMember(1, 7), 10);
+    private static final Member TWO = new Member(new GroupMember(2, 7), 10);
+
+    private final ObjectMachine machine = new ObjectMachine(new Unobserved());
+    private long stamp = 100;
+
+    private static final class Unobserved implements ObjectMachine.Observer {
+        @Override
+        public void entryChanged(String table, String key) {}
+
+        @Override
+        public void lockGranted(String name, Ticket holder) {}
+
+        @Override
+        public void replaced() {}
+
+        @Override
+        public void available(Member self) {}
+
+        @Override
+        public void unavailable() {}
+    }
+
+    private void apply(Member sender, ByteBuffer command) {
+        machine.apply(sender, ++stamp, command);
+    }
+
+    private void put(String table, String key, int flags, int bytes) {
+        apply(ONE, Commands.put(table, key, Long.MAX_VALUE, flags, null, new byte[bytes]));
+    }
+
+    @Test
+    void snapshotHasSmallChunksAndIgnoresLaterCommands() {
+        for (int i = 0; i < 1000; i++) {
+            put("table" + i % 3, "key" + i, i % 10 == 0 ? Commands.EPHEMERAL : 0, 1000);
+        }
+        for (String name : List.of("a", "b")) {
+            apply(ONE, Commands.lock(LockAction.ENQUEUE, name, stamp));
+            apply(TWO, Commands.lock(LockAction.ENQUEUE, name, stamp));
+        }
+        SharedState before = machine.state();
+        Snapshots.Snapshot snapshot = machine.snapshot();
+        ObjectMachine copy = new ObjectMachine(new Unobserved());
+        Snapshots.Restore restore = copy.restore();
+        for (byte[] chunk = snapshot.nextChunk(); chunk != null; chunk = snapshot.nextChunk()) {
+            assertTrue(chunk.length < Snapshots.CHUNK_BYTES + 1100, chunk.length + " bytes");
+            restore.addChunk(chunk);
+            put("table2", "later", 0, 1);
+        }
+        assertEquals(SharedState.EMPTY, copy.state());
+        restore.finish();
+        assertEquals(before.bytes(), copy.state().bytes());
+        assertNull(copy.state().table("table2").get("later"));
+        assertEquals(before.lock("a"), copy.state().lock("a"));
+        assertEquals(before.lock("b"), copy.state().lock("b"));
+
+        // The same process id with a new incarnation is another member.
+        copy.membersChanged(List.of(new Member(ONE.address(), 2000), TWO), 2000);
+        assertEquals(300, copy.state().table("table0").size());
+        assertEquals(0, copy.state().ephemerals().size());
+        assertEquals(
+                new LockQueue(before.lock("a").tickets().subList(1, 2), 2000),
+                copy.state().lock("a"));
+    }
+
+    /** Data directories contain these bytes, so later releases must read them. */
+    @Test
+    void storedFormatIsStable() {
+        HexFormat hex = HexFormat.of();
+        apply(
+                ONE,
+                ByteBuffer.wrap(hex.parseHex(
+                        "01" + "000000016d" + "000000016b" + "7fffffffffffffff" + "02ffffffff0000000109")));
+        apply(ONE, ByteBuffer.wrap(hex.parseHex("03" + "000000016c" + "0000000000000005")));
+        String member = "00000001" + "00000007" + "000000000000000a";
+        assertEquals(
+                String.join(
+                        "",
+                        "01000000016d",
+                        "02000000016b0000000109",
+                        "03000000016d000000016b" + member,
+                        "040000000000000005" + member,
+                        "05000000016c0000000000000066"),
+                hex.formatHex(Objects.requireNonNull(machine.snapshot().nextChunk())));
+    }
+
+    @Test
+    void commandOfNewerReleaseStopsTheMemberInsteadOfBeingSkipped() {
+        assertThrows(LinkageError.class, () -> apply(ONE, ByteBuffer.wrap(new byte[] {99})));
+    }
+}
