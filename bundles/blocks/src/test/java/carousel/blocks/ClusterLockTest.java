@@ -54,8 +54,8 @@ class ClusterLockTest {
             locks[node] = new ClusterLock(
                     table -> {
                         // The process id stays the same after a restart, as in a container.
-                        ReplicatedState state =
-                                new ReplicatedState(group.cpg(node, 1), "lock", NODES, table, group.executor(), process);
+                        ReplicatedState state = new ReplicatedState(
+                                group.cpg(node, 1), "lock", NODES, table, group.executor(), process);
                         recoveries.add(state.ready());
                         return state;
                     },
