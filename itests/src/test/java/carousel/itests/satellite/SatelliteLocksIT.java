@@ -1,0 +1,136 @@
+package carousel.itests.satellite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.blocks.Coordinator;
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Deployment;
+import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.NodeProcess;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs a bundle with locks and maps on two parents, which vote, and on a satellite. The ring also has a daemon. */
+@Timeout(400)
+class SatelliteLocksIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    /** The entries have 100 kB each, so the state exceeds the 8 MiB that a parent queues for a satellite. */
+    private static final int ENTRIES = 100;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void satelliteSharesLocksAndMapsWithoutVoting() throws Exception {
+        Optional<String> missing = NamespaceRing.missing(1);
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        NamespaceRing ring = NamespaceRing.started(
+                Path.of(System.getProperty("full.dir")),
+                directory,
+                1,
+                2,
+                SatelliteIT::prepare,
+                "--slots",
+                "2,3,4",
+                "--crypto",
+                "aes256/sha256");
+        try {
+            NodeProcess satellite = new NodeProcess(
+                    Path.of(System.getProperty("satellite.dir")),
+                    directory.resolve("satellite"),
+                    ring.cluster().inside(SatelliteIT.SATELLITE_SLOT),
+                    "-c",
+                    "/etc/corosync/corosync.conf");
+            try {
+                ring.awaitRing(1, 2, 3);
+                deploy(List.of(ring.node(2), ring.node(3), satellite));
+                share(ring.node(2), ring.node(3), satellite);
+            } finally {
+                satellite.close();
+            }
+        } finally {
+            ring.close();
+        }
+    }
+
+    private static void share(NodeProcess two, NodeProcess three, NodeProcess satellite) throws Exception {
+        await(two, "probe:vote 2 3", "");
+        await(three, "probe:vote 2 3", "");
+        for (int from = 0; from < ENTRIES; from += 10) {
+            await(two, "probe:fill " + from + " " + (from + 10), "");
+        }
+        await(satellite, "probe:follow", "");
+        await(satellite, "probe:size", "" + ENTRIES);
+        assertEquals("[2, 3]", satellite.shell("probe:voters"));
+
+        long token = Long.parseLong(await(satellite, "probe:lock", "\\d+"));
+        await(satellite, "probe:register edge", "");
+        await(three, "probe:lock", "taken");
+        await(three, "probe:workers", "\\[edge]");
+        satellite.kill();
+        long next = Long.parseLong(await(three, "probe:lock", "\\d+"));
+        assertTrue(next > token, next + " after " + token);
+        await(two, "probe:workers", "\\[]");
+    }
+
+    /** Repeats a command until it succeeds with the expected output, and returns that. */
+    private static String await(NodeProcess node, String command, String pattern) throws InterruptedException {
+        StringBuilder result = new StringBuilder();
+        Await.until(command + " prints " + pattern, TIMEOUT, () -> {
+            String output = node.shell(command);
+            if (!output.matches(pattern)) {
+                throw new IllegalStateException(output);
+            }
+            result.append(output);
+            return true;
+        });
+        return result.toString();
+    }
+
+    private void deploy(List<NodeProcess> nodes) throws Exception {
+        Path blocks = Path.of(Coordinator.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        Path probe = buildBundle();
+        for (NodeProcess node : nodes) {
+            Deployment.drop(node, blocks);
+            Deployment.drop(node, probe);
+        }
+    }
+
+    private Path buildBundle() throws IOException {
+        Manifest manifest = new Manifest();
+        Attributes headers = manifest.getMainAttributes();
+        headers.putValue("Manifest-Version", "1.0");
+        headers.putValue("Bundle-ManifestVersion", "2");
+        headers.putValue("Bundle-SymbolicName", "probe");
+        headers.putValue("Bundle-Activator", CoordinatorBundle.class.getName());
+        headers.putValue("Import-Package", "carousel.api.cpg,carousel.blocks,org.osgi.framework");
+        String file = CoordinatorBundle.class.getName().replace('.', '/') + ".class";
+        Path jar = directory.resolve("probe.jar");
+        try (JarOutputStream output = new JarOutputStream(Files.newOutputStream(jar), manifest);
+                InputStream bytes = Objects.requireNonNull(CoordinatorBundle.class.getResourceAsStream("/" + file))) {
+            output.putNextEntry(new JarEntry(file));
+            bytes.transferTo(output);
+        }
+        return jar;
+    }
+}
