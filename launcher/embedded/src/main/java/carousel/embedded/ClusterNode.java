@@ -232,7 +232,8 @@ public final class ClusterNode implements AutoCloseable {
 
     /**
      * Removes a node, which need not be running, from the voters and from the ring. Blocks and fails like {@link
-     * #addMember}. Stop the removed node afterwards.
+     * #addMember}. If the other nodes are a majority, stop the node first: the ring treats the removal of a running
+     * node as a failure, and pauses for the {@linkplain NodeBuilder#failureTimeout failure timeout}.
      */
     public void removeMember(int id) {
         changes().remove(id);
