@@ -7,6 +7,7 @@ import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.UnpackedNode;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -73,7 +74,7 @@ final class MaglevLab {
                 directory.resolve("corosync.conf"),
                 "totem {\nversion: 2\ncluster_name: maglev\ntransport: knet\ntoken: 3000\n}\nnodelist {\n" + nodes
                         + "}\nquorum {\nprovider: corosync_votequorum\n}\nlogging {\nto_stderr: yes\n}\n"
-                        + "maglev {\nmtu: 1600\ntunnel {\n" + tunnels + "}\n" + maglev + "}\n");
+                        + "maglev {\ntunnel {\n" + tunnels + "}\n" + maglev + "}\n");
     }
 
     /** Starts balancers from 1 on, and waits until all of them balance. */
@@ -82,6 +83,7 @@ final class MaglevLab {
         UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), distribution);
         int[] numbers = IntStream.rangeClosed(1, balancers).toArray();
         script("up", numbers);
+        compileBackend();
         for (int number = 1; number <= 3; number++) {
             startBackend(number);
         }
@@ -178,6 +180,20 @@ final class MaglevLab {
         script("balancers", balancers);
     }
 
+    /** Compiles the backend once. Running it from its source would compile it at each start. */
+    private void compileBackend() throws IOException, InterruptedException {
+        run(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "javac").toString(),
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC",
+                "-proc:none",
+                "-cp",
+                distribution.resolve("bundles") + "/*",
+                "-d",
+                directory.resolve("classes").toString(),
+                COMMANDS.resolve("MaglevBackend.java").toString()));
+    }
+
     void startBackend(int number) throws IOException, InterruptedException {
         List<String> command = List.of(
                 SCRIPT,
@@ -189,8 +205,8 @@ final class MaglevLab {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",
-                distribution.resolve("bundles") + "/*",
-                COMMANDS.resolve("MaglevBackend.java").toString(),
+                distribution.resolve("bundles") + "/*" + File.pathSeparator + directory.resolve("classes"),
+                "MaglevBackend",
                 "unwrap",
                 "b" + number);
         backends.put(number, await("is ready", command, directory.resolve("b" + number + ".log")));
