@@ -65,6 +65,8 @@ int bench(struct xdp_md *ctx)
 	flow = (__u32)(plan->next++ * SPREADING) & (plan->flows - 1);
 	__builtin_memcpy(data, plan->ethernet, sizeof(struct ethhdr));
 	if (plan->ethernet[12] == 0x08) {
+		*(__u8 *)(data + 15) = 0;  /* direct routing changes the type of service and the time to live */
+		*(__u8 *)(data + 22) = 64;
 		*(__u16 *)(data + 24) = checksum(plan->check, flow >> 16);
 		*(__u16 *)(data + 28) = flow >> 16;
 		*(__u16 *)(data + 34) = flow;

@@ -63,7 +63,12 @@ public final class ProgramBench {
     }
 
     /** Packets of a kind. The source address varies, and for more than 65,536 flows the port. */
-    private record Load(String name, byte[] frame, int flows, int newFlowsPerSecond) {}
+    private record Load(String name, byte[] frame, int flows, int newFlowsPerSecond, int overheadBytes) {
+        /** Packets that get an outer header of their own family. */
+        Load(String name, byte[] frame, int flows, int newFlowsPerSecond) {
+            this(name, frame, flows, newFlowsPerSecond, frame[12] == 8 ? 20 : 40);
+        }
+    }
 
     /** Measures everything. */
     public static void main(String[] arguments) throws IOException {
@@ -100,7 +105,7 @@ public final class ProgramBench {
         int[] nanos = new int[rounds];
         for (int round = -1; round < rounds; round++) { // the first one fills tables and caches
             int own = run(nothing, load, 0);
-            int all = run(program, load, load.frame[12] == 8 ? 20 : 40);
+            int all = run(program, load, load.overheadBytes);
             if (round >= 0) {
                 nanos[round] = all - own;
             }
@@ -155,9 +160,11 @@ public final class ProgramBench {
         byte[] syn = frame("10.9.0.0", "192.0.2.10", TCP, 80, SYN);
         byte[] udp = frame("10.9.0.0", "192.0.2.10", UDP, 53, 0);
         byte[] tcp6 = frame("2001:db8::", "2001:db8:f::10", TCP, 443, ACK);
+        byte[] direct = frame("10.9.0.0", "192.0.2.10", TCP, 81, ACK);
         List<Load> loads = new ArrayList<>();
         for (int flows : new int[] {1, 1024, MILLION}) {
             loads.add(new Load("TCP, established", tcp, flows, NO_LIMIT));
+            loads.add(new Load("TCP, established, direct routing", direct, flows, NO_LIMIT, 0));
             loads.add(new Load("TCP, SYN repeated", syn, flows, NO_LIMIT));
             loads.add(new Load("UDP", udp, flows, NO_LIMIT));
             loads.add(new Load("TCP over IPv6, established", tcp6, flows, NO_LIMIT));
@@ -210,10 +217,13 @@ public final class ProgramBench {
                 List.of(),
                 List.of(
                         BenchStates.address("tcp", "192.0.2.10", TCP, 80, "four"),
+                        BenchStates.address("direct", "192.0.2.10", TCP, 81, "direct"),
                         BenchStates.address("udp", "192.0.2.10", UDP, 53, "four"),
                         BenchStates.address("tcp6", "2001:db8:f::10", TCP, 443, "six")),
                 BenchStates.pool(
                         "four", BACKENDS, Encapsulation.IPIP, i -> String.format("10.1.%d.%d", i / 256, i % 256)),
+                BenchStates.pool(
+                        "direct", BACKENDS, Encapsulation.DIRECT, i -> String.format("10.2.%d.%d", i / 256, i % 256)),
                 BenchStates.pool(
                         "six",
                         BACKENDS,
