@@ -30,7 +30,7 @@ abstract class BucketTable {
     }
 
     BucketTable(ByteBuffer entries, int tagShift) {
-        this.entries = entries;
+        this.entries = entries.order(ByteOrder.LITTLE_ENDIAN);
         this.tagShift = tagShift;
         bucketMask = entries.capacity() / BUCKET_BYTES - 1;
     }
@@ -113,7 +113,7 @@ abstract class BucketTable {
     /** Visits the live entries. */
     void forEach(long nanoTime, Visitor visitor) {
         for (int at = 0; at < entries.capacity(); at += Long.BYTES) {
-            long entry = (long) LONGS.getOpaque(entries, at);
+            long entry = entries.getLong(at);
             if (entry != 0 && isLive(entry, nanoTime)) {
                 visitor.visit((entry >>> tagShift << tagShift) | (at / BUCKET_BYTES), entry);
             }
