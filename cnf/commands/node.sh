@@ -290,6 +290,9 @@ help_maglev() {
 ./carousel maglev [--instance NAME] [OPTIONS]
 Shows the load balancer's state on a running node. "./carousel maglev -h" lists the options.
 
+./carousel maglev import FILE...
+Translates keepalived.conf into the load balancer's configuration. It needs no node.
+
 ./carousel maglev backend ADDRESS VIP...
 Runs a test backend in its own network namespace, and needs root. Load balancers on this machine reach it at ADDRESS.
 It decapsulates their packets, responds to pings, and serves a page with ADDRESS on port 80 of each virtual address.
@@ -302,6 +305,10 @@ END
 maglev() {
     case ${1:-} in
         --help) help_maglev ;;
+        import)
+            build_distribution full
+            exec "$distribution/bin/carousel" maglev "$@"
+            ;;
         backend)
             shift
             build_distribution full

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Decodes a settings file: by its byte-order mark, otherwise as UTF-8, and as ISO 8859-1 where a line is not valid UTF-8. */
-final class SettingsEncoding {
+public final class SettingsEncoding {
     private static final String BYTE_ORDER_MARK = "\ufeff";
 
     /** The charsets detected by byte-order mark. UTF-32LE precedes UTF-16LE, whose mark is a prefix of its own. */
@@ -24,7 +24,7 @@ final class SettingsEncoding {
     private SettingsEncoding() {}
 
     /** Returns the text without a byte-order mark, or throws if the content is not text in a supported encoding. */
-    static String decode(byte[] content) throws IOException {
+    public static String decode(byte[] content) throws IOException {
         String text = characters(content);
         if (text.indexOf('\0') >= 0) {
             throw new IOException("it contains zero bytes, like UTF-16 without a byte-order mark; save it as UTF-8");

@@ -1,0 +1,157 @@
+package carousel.service.maglev.internal.keepalived;
+
+import carousel.api.os.FileErrors;
+import carousel.text.SettingsEncoding;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads {@code keepalived.conf} and the files that it includes into a tree of statements. */
+final class KeepalivedReader {
+    /** The limit for a file and all files that it includes, together. */
+    static final int MAX_BYTES = 4 << 20;
+
+    private static final int MAX_FILES = 1000;
+    private static final int MAX_INCLUDE_DEPTH = 16;
+    private static final int MAX_BLOCK_DEPTH = 16;
+
+    /** Matches a comment, a quoted word, a brace or a plain word. */
+    private static final Pattern TOKEN =
+            Pattern.compile("([#!].*+)|\"([^\"]*+)\"?|([{}])|((?:\\$\\{\\w*+}|[^\\s\\h#!\"{}])++)");
+
+    private static final Pattern INCLUDE = Pattern.compile("include[rmwba]?");
+    private static final Pattern WILDCARD = Pattern.compile("[*?\\[]");
+
+    private final Statement root;
+    private final Deque<Statement> openBlocks = new ArrayDeque<>();
+
+    /** The statement to which an opening brace would belong. The brace may be on the next line. */
+    private @Nullable Statement previous;
+
+    private int bytesLeft = MAX_BYTES;
+    private int filesLeft = MAX_FILES;
+
+    private KeepalivedReader(Path file) {
+        root = new Statement(file.toString(), List.of(""));
+        openBlocks.push(root);
+    }
+
+    /**
+     * Returns a statement whose block is the file's content.
+     *
+     * @throws IOException with a message for the user
+     */
+    static Statement read(Path file) throws IOException {
+        KeepalivedReader reader = new KeepalivedReader(file);
+        reader.readFile(file, 0);
+        if (reader.openBlocks.size() > 1) {
+            throw new IOException(reader.openBlocks.element().location() + ": the block has no closing brace.");
+        }
+        return reader.root;
+    }
+
+    private void readFile(Path file, int includeDepth) throws IOException {
+        int number = 0;
+        for (String line : load(file).lines().toList()) {
+            String location = file + ":" + ++number;
+            List<String> words = new ArrayList<>();
+            Matcher token = TOKEN.matcher(line);
+            while (token.find() && token.group(1) == null) {
+                if (token.group(3) == null) {
+                    words.add(Objects.requireNonNullElse(token.group(2), token.group()));
+                } else {
+                    endStatement(file, location, words, includeDepth);
+                    brace(token.group(3), location);
+                }
+            }
+            endStatement(file, location, words, includeDepth);
+        }
+    }
+
+    private String load(Path file) throws IOException {
+        byte[] content;
+        try (InputStream input = Files.newInputStream(file)) {
+            content = input.readNBytes(bytesLeft + 1);
+        } catch (IOException e) {
+            throw new IOException(file + " cannot be read: " + FileErrors.reason(e) + ".", e);
+        }
+        bytesLeft -= content.length;
+        if (bytesLeft < 0 || --filesLeft < 0) {
+            throw new IOException(file + " exceeds the limit of " + (MAX_BYTES >> 20) + " MiB and " + MAX_FILES
+                    + " files for one configuration.");
+        }
+        try {
+            return SettingsEncoding.decode(content);
+        } catch (IOException e) {
+            throw new IOException(file + " cannot be read: " + e.getMessage() + ".", e);
+        }
+    }
+
+    private void endStatement(Path file, String location, List<String> words, int includeDepth) throws IOException {
+        if (words.isEmpty()) {
+            return;
+        }
+        Statement statement = new Statement(location, words);
+        words.clear();
+        if (!INCLUDE.matcher(statement.keyword()).matches()) {
+            openBlocks.element().add(statement);
+            previous = statement;
+        } else if (includeDepth == MAX_INCLUDE_DEPTH) {
+            throw new IOException(location + ": includes are nested more than " + MAX_INCLUDE_DEPTH
+                    + " deep. Check whether a file includes itself.");
+        } else {
+            for (Path included : matchingFiles(file, statement)) {
+                readFile(included, includeDepth + 1);
+            }
+        }
+    }
+
+    /** Resolves the pattern against the directory of the including file, as keepalived does. */
+    private static List<Path> matchingFiles(Path includingFile, Statement include) throws IOException {
+        List<Path> files = new ArrayList<>();
+        try {
+            Path pattern = includingFile.resolveSibling(include.word(1));
+            String name = String.valueOf(pattern.getFileName());
+            if (!WILDCARD.matcher(name).find()) {
+                return List.of(pattern);
+            }
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(pattern.resolveSibling("."), name)) {
+                entries.forEach(entry -> files.add(entry.normalize()));
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IOException(
+                    include.location() + ": " + include.word(1) + " cannot be included: " + FileErrors.reason(e) + ".",
+                    e);
+        }
+        files.removeIf(Files::isDirectory);
+        Collections.sort(files);
+        return files;
+    }
+
+    private void brace(String brace, String location) throws IOException {
+        if (brace.equals("}")) {
+            if (openBlocks.size() == 1) {
+                throw new IOException(location + ": the closing brace has no opening brace.");
+            }
+            openBlocks.pop();
+        } else if (previous == null) {
+            throw new IOException(location + ": the opening brace follows no keyword.");
+        } else if (openBlocks.size() > MAX_BLOCK_DEPTH) {
+            throw new IOException(location + ": blocks are nested more than " + MAX_BLOCK_DEPTH + " deep.");
+        } else {
+            openBlocks.push(previous);
+        }
+        previous = null;
+    }
+}
