@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal;
 
+import carousel.api.maglev.ForwardingState;
 import carousel.service.maglev.internal.packet.SyntheticPacket;
 import carousel.service.maglev.internal.packet.ip.AddressLiteral;
 import java.net.InetAddress;
@@ -50,6 +51,15 @@ record FlowQuery(InetAddress source, int sourcePort, InetAddress destination, in
             throw new IllegalArgumentException("The port is " + port + ", expected at most 65535.");
         }
         return port;
+    }
+
+    /** Returns whether a virtual address with NAT matches the flow. */
+    boolean usesNat(ForwardingState state) {
+        return state.addresses().stream()
+                .anyMatch(address -> address.address().equals(destination)
+                        && (address.protocol() == 0 || address.protocol() == protocol)
+                        && (address.port() == 0 || address.port() == port)
+                        && state.poolOf(address).isTranslated());
     }
 
     /** Builds a sample packet of this flow, as if the connection were already established. */

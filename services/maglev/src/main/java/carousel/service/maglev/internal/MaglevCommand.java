@@ -36,6 +36,7 @@ public final class MaglevCommand {
             carousel:maglev disable BACKEND                  Gives a backend no packets.
             carousel:maglev enable BACKEND                   Reverts drain and disable.
             carousel:maglev weight BACKEND WEIGHT            Sets a backend's share of the new flows, 0 to 65535.
+            carousel maglev import FILE...                   Translates keepalived.conf. Run it outside the shell.
 
             BACKEND is a backend's name or address. POOL/BACKEND limits the change to one pool.
             --json   Prints JSON. Available for state, table, flows and lookup.
@@ -116,6 +117,10 @@ public final class MaglevCommand {
             case "lookup", "way" -> {
                 FlowQuery query = FlowQuery.parse(
                         operands.get(1), operands.get(2), operands.size() == 4 ? operands.get(3) : "tcp");
+                if (query.usesNat(state)) {
+                    throw new IllegalArgumentException("The kernel selects the backend for an address with NAT. "
+                            + "\"conntrack -L\" lists its connections.");
+                }
                 LookupView view = lookup(query.packet(), state);
                 yield json ? Json.line(view.json()) : view.text();
             }

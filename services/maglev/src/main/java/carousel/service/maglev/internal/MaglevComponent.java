@@ -10,6 +10,7 @@ import carousel.service.maglev.internal.control.Installer;
 import carousel.service.maglev.internal.control.MaglevService;
 import carousel.service.maglev.internal.control.NetworkEvents;
 import carousel.service.maglev.internal.control.RouteAnnouncer;
+import carousel.service.maglev.internal.nat.NatPlane;
 import carousel.service.maglev.internal.plane.TunPlane;
 import java.time.Duration;
 import java.util.Map;
@@ -32,7 +33,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /**
- * Registers the load balancer's service and TUN data plane, and connects the service to cmap, CPG, quorum and all data
+ * Registers the load balancer's service and its TUN and NAT data planes, and connects the service to cmap, CPG, quorum and all data
  * planes.
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = MaglevComponent.class, immediate = true)
@@ -55,12 +56,14 @@ public final class MaglevComponent {
     private final TunPlane tun = new TunPlane(System::nanoTime);
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<DataPlane> plane;
+    private final ServiceRegistration<DataPlane> natPlane;
 
     @Activate
     public MaglevComponent(BundleContext bundle) {
         installer.addStep(events);
         plane = bundle.registerService(
                 DataPlane.class, tun, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_RANKING, TUN_RANKING)));
+        natPlane = bundle.registerService(DataPlane.class, new NatPlane(installer::usesSnat, System::nanoTime), null);
         registration = bundle.registerService(ClusterService.class, service, null);
     }
 
@@ -79,6 +82,7 @@ public final class MaglevComponent {
         }
         events.close();
         hookThread.shutdownNow();
+        natPlane.unregister();
         plane.unregister();
         tun.close();
     }

@@ -155,6 +155,13 @@ public final class Installer {
                 .forEach(subject -> LOG.info("{}: The problem no longer exists.", subject));
     }
 
+    /** Returns whether a pool has the key {@code snat}. Only a data plane may call this, while it gets a state. */
+    public boolean usesSnat(String pool) {
+        Configuration.PoolSettings settings =
+                desired == null ? null : desired.configuration().pools().get(pool);
+        return settings != null && settings.snat();
+    }
+
     /** Returns the planes, lowest ranking first. */
     public List<DataPlane> planes() {
         return planes.all();

@@ -141,6 +141,11 @@ public final class NativeSocket implements AutoCloseable {
         checked(Calls.sendto(descriptor, data, data.length, 0, socketAddress(destination), ADDRESS_BYTES));
     }
 
+    /** Sends to the kernel on a netlink socket. */
+    public void send(byte[] data) throws IOException {
+        checked(Calls.sendto(descriptor, data, data.length, 0, new byte[0], 0));
+    }
+
     /** Receives one datagram, and truncates it if it does not fit. Returns its length, or -1 if there is none. */
     public int receive(byte[] buffer) throws IOException {
         long length = Calls.recv(descriptor, buffer, buffer.length, 0);

@@ -1,0 +1,265 @@
+package carousel.service.maglev.internal.nat;
+
+import carousel.api.config.AddressText;
+import carousel.api.maglev.Backend;
+import carousel.api.maglev.DataPlane;
+import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.PlaneStatus;
+import carousel.api.maglev.Verdict;
+import carousel.api.maglev.VirtualAddress;
+import carousel.service.maglev.internal.host.HostAddresses;
+import carousel.service.maglev.internal.nat.Netfilter.Connection;
+import carousel.service.maglev.internal.nat.Netfilter.Counter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The data plane {@code nat}. It keeps one nftables table equal to the {@link Ruleset} for the current state. */
+public final class NatPlane implements DataPlane {
+    private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
+
+    /** Each attempt starts a process, so a lasting failure is not retried on every pass of the reconcile loop. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /**
+     * The rules that the kernel had when the plane last looked.
+     *
+     * @param listing the table as nft printed it
+     * @param generation the kernel's generation before that listing
+     */
+    private record Installed(Ruleset rules, String listing, int generation) {}
+
+    private final Predicate<String> poolUsesSnat;
+    private final LongSupplier clockNanos;
+
+    private @Nullable Ruleset desired;
+    private volatile @Nullable Installed installed;
+    private String failure = "";
+    private long failureNanos;
+
+    /** Whether the plane has looked for the table of a killed node whose configuration had NAT. */
+    private boolean hasLookedForLeftovers;
+
+    /** {@code poolUsesSnat} tells by a pool's name whether the balancer's address replaces the client's. */
+    public NatPlane(Predicate<String> poolUsesSnat, LongSupplier clockNanos) {
+        this.poolUsesSnat = poolUsesSnat;
+        this.clockNanos = clockNanos;
+    }
+
+    @Override
+    public String name() {
+        return "nat";
+    }
+
+    @Override
+    public boolean isForwarding() {
+        return installed != null;
+    }
+
+    @Override
+    public void install(ForwardingState state) throws IOException {
+        Ruleset rules = new Ruleset(state, poolUsesSnat);
+        desired = rules;
+        follow(rules);
+    }
+
+    private void follow(Ruleset rules) throws IOException {
+        try {
+            removeUnwantedTable(rules);
+            if (!rules.addresses().isEmpty()) {
+                writeTable(rules);
+            }
+            failure = "";
+        } catch (IOException e) {
+            failure = String.valueOf(e.getMessage());
+            failureNanos = clockNanos.getAsLong();
+            throw e;
+        }
+    }
+
+    private void removeUnwantedTable(Ruleset rules) throws IOException {
+        Installed before = installed;
+        if (before != null
+                && (rules.addresses().isEmpty() || !before.rules().table().equals(rules.table()))) {
+            Nft.run(before.rules().deleteScript());
+            installed = null;
+        } else if (before == null && !hasLookedForLeftovers && rules.addresses().isEmpty()) {
+            hasLookedForLeftovers = true;
+            if (hasTable(rules)) {
+                Nft.run(rules.deleteScript());
+            }
+        }
+    }
+
+    private static boolean hasTable(Ruleset rules) {
+        try {
+            return !Netfilter.counters(rules.table()).isEmpty();
+        } catch (IOException withoutNftables) {
+            return false;
+        }
+    }
+
+    private void writeTable(Ruleset rules) throws IOException {
+        Installed before = installed;
+        boolean isIntact = before != null && isIntact(before);
+        if (before != null && isIntact && before.rules().definition().equals(rules.definition())) {
+            return;
+        }
+        Nft.run(before != null && isIntact ? rules.updateScript(before.rules()) : rules.createScript());
+        if (before != null && !isIntact) {
+            LOG.warn("Restored the nftables table {}, which another program had changed", rules.table());
+        }
+        Netfilter.deleteConnections(connection -> isStale(rules, connection));
+        int generation = Netfilter.generation();
+        installed = new Installed(rules, list(rules), generation);
+    }
+
+    /**
+     * Returns whether a tracked connection leads to no usable backend. The kernel would keep it as long as packets
+     * arrive. This includes connections that began while the rules were missing.
+     */
+    private static boolean isStale(Ruleset rules, Connection connection) {
+        Optional<VirtualAddress> address = rules.addressOf(connection);
+        return address.isPresent()
+                && rules.backendsInUse(address.get()).stream()
+                        .noneMatch(backend -> backend.address().equals(connection.target())
+                                && (backend.port() == 0 || backend.port() == connection.targetPort()));
+    }
+
+    private static String list(Ruleset rules) throws IOException {
+        return Nft.run("list table inet " + rules.table() + "\n");
+    }
+
+    /** Compares the table with the last listing. It runs nft only if some table of the host has changed. */
+    private boolean isIntact(Installed expected) {
+        try {
+            int generation = Netfilter.generation();
+            if (generation != expected.generation()) {
+                if (!list(expected.rules()).equals(expected.listing())) {
+                    return false;
+                }
+                installed = new Installed(expected.rules(), expected.listing(), generation);
+            }
+            return true;
+        } catch (IOException tableIsMissing) {
+            return false;
+        }
+    }
+
+    @Override
+    public PlaneStatus reconcile(ForwardingState state) {
+        Ruleset rules = desired;
+        Installed before = installed;
+        if (rules == null) {
+            return PlaneStatus.IDLE;
+        }
+        try {
+            if (failure.isEmpty() ? before != null && !isIntact(before) : isRetryDue()) {
+                follow(rules);
+            }
+            if (!failure.isEmpty()) {
+                return blocked(rules, failure);
+            }
+            return rules.addresses().isEmpty() ? PlaneStatus.IDLE : status(rules);
+        } catch (IOException e) {
+            return blocked(rules, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static PlaneStatus blocked(Ruleset rules, String problem) {
+        Set<InetAddress> blocked = new HashSet<>();
+        rules.addresses().forEach(address -> blocked.add(address.address()));
+        return new PlaneStatus(List.of(), Set.of(), blocked, List.of(problem), false);
+    }
+
+    private boolean isRetryDue() {
+        return clockNanos.getAsLong() - failureNanos >= RETRY_NANOS;
+    }
+
+    private static PlaneStatus status(Ruleset rules) throws IOException {
+        HostAddresses host = HostAddresses.read();
+        Set<InetAddress> forwarded = new HashSet<>();
+        Set<InetAddress> blocked = new HashSet<>();
+        Set<String> problems = new LinkedHashSet<>();
+        for (VirtualAddress address : rules.addresses()) {
+            Optional<String> problem = obstacle(address, rules.backendsInUse(address), host);
+            problem.ifPresent(problems::add);
+            (problem.isPresent() ? blocked : forwarded).add(address.address());
+        }
+        return new PlaneStatus(List.of(rules.table()), forwarded, blocked, List.copyOf(problems), false);
+    }
+
+    private static Optional<String> obstacle(VirtualAddress address, List<Backend> backends, HostAddresses host)
+            throws IOException {
+        if (backends.stream().allMatch(backend -> host.isLocal(backend.address()))) {
+            return Optional.empty();
+        }
+        String setting =
+                address.address() instanceof Inet4Address ? "net.ipv4.ip_forward" : "net.ipv6.conf.all.forwarding";
+        try (InputStream value = Files.newInputStream(Path.of("/proc/sys", setting.replace('.', '/')))) {
+            if (value.read() == '0') {
+                return Optional.of("IP forwarding is off. Run \"sysctl -w " + setting + "=1\".");
+            }
+        }
+        if (backends.stream().noneMatch(backend -> hasRoute(backend, host))) {
+            return Optional.of("There is no route to the backends of pool " + address.pool() + ", such as "
+                    + AddressText.of(backends.get(0).address()) + ". Add a route.");
+        }
+        return Optional.empty();
+    }
+
+    private static boolean hasRoute(Backend backend, HostAddresses host) {
+        try {
+            host.sourceFor(backend.address());
+            return true;
+        } catch (IOException unreachable) {
+            return false;
+        }
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        Installed current = installed;
+        Map<String, Long> counts = new TreeMap<>();
+        if (current == null) {
+            return counts;
+        }
+        try {
+            Map<String, Counter> counters = Netfilter.counters(current.rules().table());
+            for (Ruleset.Statistic statistic : current.rules().statistics()) {
+                Counter counter = counters.getOrDefault(statistic.counter(), new Counter(0, 0));
+                if (statistic.countsFlows()) {
+                    counts.put(statistic.keyPrefix() + "new_flows", counter.packets());
+                } else {
+                    counts.put(statistic.keyPrefix() + "packets", counter.packets());
+                    counts.put(statistic.keyPrefix() + "bytes", counter.bytes());
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot read the counters of nftables", e); // The reconcile loop reports the cause.
+        }
+        return counts;
+    }
+
+    @Override
+    public Verdict trace(ByteBuffer packet) {
+        return new Verdict.Passed();
+    }
+}

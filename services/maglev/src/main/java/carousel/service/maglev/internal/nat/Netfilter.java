@@ -1,0 +1,216 @@
+package carousel.service.maglev.internal.nat;
+
+import carousel.service.maglev.internal.host.NativeSocket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The netlink requests to netfilter that are too frequent for a child process, or that {@code nft} does not offer. The
+ * numbers are those of the kernel's headers {@code nf_tables.h} and {@code nfnetlink_conntrack.h}.
+ */
+final class Netfilter {
+    private static final int NETLINK_NETFILTER = 12;
+    private static final int HEADER_BYTES = 16;
+    private static final int FAMILY_HEADER_BYTES = 4;
+    private static final int ATTRIBUTE_HEADER_BYTES = 4;
+    private static final int ATTRIBUTE_TYPE_MASK = 0x3fff;
+    private static final int NESTED = 0x8000;
+    private static final int BUFFER_BYTES = 64 << 10;
+    private static final int ENOENT = 2;
+
+    private static final int ERROR = 2;
+    private static final int DONE = 3;
+    private static final int GET_CONNECTION = 0x101;
+    private static final int DELETE_CONNECTION = 0x102;
+    private static final int GET_GENERATION = 0xa10;
+    private static final int GET_OBJECT = 0xa13;
+
+    private static final int REQUEST = 1;
+    private static final int ACKNOWLEDGE = 4;
+    private static final int DUMP = 0x300;
+
+    private static final int GENERATION_ID = 1;
+    private static final int OBJECT_TABLE = 1;
+    private static final int OBJECT_NAME = 2;
+    private static final int OBJECT_DATA = 4;
+    private static final int COUNTER_BYTES = 1;
+    private static final int COUNTER_PACKETS = 2;
+    private static final int ORIGINAL_TUPLE = 1;
+    private static final int REPLY_TUPLE = 2;
+    private static final int TUPLE_ADDRESSES = 1;
+    private static final int TUPLE_PROTOCOL = 2;
+    private static final int SOURCE_V4 = 1;
+    private static final int DESTINATION_V4 = 2;
+    private static final int SOURCE_V6 = 3;
+    private static final int DESTINATION_V6 = 4;
+    private static final int PROTOCOL_NUMBER = 1;
+    private static final int SOURCE_PORT = 2;
+    private static final int DESTINATION_PORT = 3;
+
+    record Counter(long packets, long bytes) {}
+
+    /**
+     * An entry of the kernel's connection tracking. Ports are 0 if the protocol has none.
+     *
+     * @param address the client's destination
+     * @param target the destination after NAT
+     */
+    record Connection(int protocol, InetAddress address, int port, InetAddress target, int targetPort) {}
+
+    private interface Reader {
+        void read(int family, ByteBuffer attributes) throws IOException;
+    }
+
+    private Netfilter() {}
+
+    /** Returns a number that changes whenever any program changes any table. */
+    static int generation() throws IOException {
+        int[] generation = new int[1];
+        try (NativeSocket socket = open()) {
+            exchange(socket, request(GET_GENERATION, ACKNOWLEDGE, 0, new byte[0]), (family, attributes) -> {
+                generation[0] = attribute(attributes, GENERATION_ID).getInt();
+            });
+        }
+        return generation[0];
+    }
+
+    /** Returns the named counters of a table. */
+    static Map<String, Counter> counters(String table) throws IOException {
+        Map<String, Counter> counters = new HashMap<>();
+        try (NativeSocket socket = open()) {
+            exchange(socket, request(GET_OBJECT, DUMP, 0, new byte[0]), (family, attributes) -> {
+                ByteBuffer data = attribute(attributes, OBJECT_DATA);
+                ByteBuffer packets = attribute(data, COUNTER_PACKETS);
+                if (text(attribute(attributes, OBJECT_TABLE)).equals(table) && packets.remaining() == Long.BYTES) {
+                    counters.put(
+                            text(attribute(attributes, OBJECT_NAME)),
+                            new Counter(
+                                    packets.getLong(),
+                                    attribute(data, COUNTER_BYTES).getLong()));
+                }
+            });
+        }
+        return counters;
+    }
+
+    /** Deletes the tracked connections that match, so that their next packet selects a backend again. */
+    static void deleteConnections(Predicate<Connection> isStale) throws IOException {
+        List<byte[]> deletions = new ArrayList<>();
+        try (NativeSocket socket = open()) {
+            exchange(socket, request(GET_CONNECTION, DUMP, 0, new byte[0]), (family, attributes) -> {
+                ByteBuffer original = attribute(attributes, ORIGINAL_TUPLE);
+                if (isStale.test(connection(original, attribute(attributes, REPLY_TUPLE)))) {
+                    deletions.add(request(DELETE_CONNECTION, ACKNOWLEDGE, family, nested(ORIGINAL_TUPLE, original)));
+                }
+            });
+            for (byte[] deletion : deletions) {
+                exchange(socket, deletion, (family, attributes) -> {});
+            }
+        }
+    }
+
+    private static Connection connection(ByteBuffer original, ByteBuffer reply) throws IOException {
+        ByteBuffer protocol = attribute(original, TUPLE_PROTOCOL);
+        return new Connection(
+                Byte.toUnsignedInt(attribute(protocol, PROTOCOL_NUMBER).get()),
+                address(original, DESTINATION_V4, DESTINATION_V6),
+                port(protocol, DESTINATION_PORT),
+                address(reply, SOURCE_V4, SOURCE_V6),
+                port(attribute(reply, TUPLE_PROTOCOL), SOURCE_PORT));
+    }
+
+    private static InetAddress address(ByteBuffer tuple, int typeV4, int typeV6) throws IOException {
+        ByteBuffer addresses = attribute(tuple, TUPLE_ADDRESSES);
+        ByteBuffer v4 = attribute(addresses, typeV4);
+        ByteBuffer value = v4.hasRemaining() ? v4 : attribute(addresses, typeV6);
+        byte[] bytes = new byte[value.remaining()];
+        value.get(bytes);
+        return InetAddress.getByAddress(bytes);
+    }
+
+    private static int port(ByteBuffer protocol, int type) {
+        ByteBuffer value = attribute(protocol, type);
+        return value.hasRemaining() ? Short.toUnsignedInt(value.getShort()) : 0;
+    }
+
+    private static String text(ByteBuffer value) {
+        return StandardCharsets.UTF_8.decode(value).toString().replace("\0", "");
+    }
+
+    /** Returns an attribute's value in network byte order. It is empty if the list has no such attribute. */
+    private static ByteBuffer attribute(ByteBuffer list, int type) {
+        ByteBuffer headers = list.duplicate().order(ByteOrder.nativeOrder());
+        int at = 0;
+        while (at + ATTRIBUTE_HEADER_BYTES <= headers.limit()) {
+            int length = Short.toUnsignedInt(headers.getShort(at));
+            if (length < ATTRIBUTE_HEADER_BYTES || at + length > headers.limit()) {
+                break; // The data of another program's object need not be a list.
+            }
+            if ((headers.getShort(at + 2) & ATTRIBUTE_TYPE_MASK) == type) {
+                return headers.slice(at + ATTRIBUTE_HEADER_BYTES, length - ATTRIBUTE_HEADER_BYTES);
+            }
+            at += aligned(length);
+        }
+        return ByteBuffer.allocate(0);
+    }
+
+    private static byte[] nested(int type, ByteBuffer value) {
+        int length = ATTRIBUTE_HEADER_BYTES + value.remaining();
+        return ByteBuffer.allocate(aligned(length))
+                .order(ByteOrder.nativeOrder())
+                .putShort((short) length)
+                .putShort((short) (type | NESTED))
+                .put(value)
+                .array();
+    }
+
+    private static int aligned(int bytes) {
+        return (bytes + 3) & ~3;
+    }
+
+    private static NativeSocket open() throws IOException {
+        return NativeSocket.open(NativeSocket.NETLINK, NativeSocket.RAW, NETLINK_NETFILTER);
+    }
+
+    private static byte[] request(int type, int flags, int family, byte[] attributes) {
+        int length = HEADER_BYTES + FAMILY_HEADER_BYTES + attributes.length;
+        return ByteBuffer.allocate(length)
+                .order(ByteOrder.nativeOrder())
+                .putInt(length)
+                .putShort((short) type)
+                .putShort((short) (REQUEST | flags))
+                .put(HEADER_BYTES, (byte) family)
+                .put(HEADER_BYTES + FAMILY_HEADER_BYTES, attributes)
+                .array();
+    }
+
+    /** Reads the response without waiting, because the kernel prepares each part during the previous system call. */
+    private static void exchange(NativeSocket socket, byte[] request, Reader reader) throws IOException {
+        socket.send(request);
+        byte[] buffer = new byte[BUFFER_BYTES];
+        ByteBuffer messages = ByteBuffer.wrap(buffer).order(ByteOrder.nativeOrder());
+        for (int end = socket.receive(buffer); end > 0; end = socket.receive(buffer)) {
+            for (int at = 0; at < end; at += aligned(messages.getInt(at))) {
+                int type = messages.getShort(at + 4);
+                if (type == ERROR || type == DONE) {
+                    int errno = -messages.getInt(at + HEADER_BYTES);
+                    if (errno > 0 && errno != ENOENT) { // A connection can expire before it is deleted.
+                        throw new IOException("netfilter responded with error " + errno);
+                    }
+                    return;
+                }
+                int start = HEADER_BYTES + FAMILY_HEADER_BYTES;
+                reader.read(buffer[at + HEADER_BYTES], messages.slice(at + start, messages.getInt(at) - start));
+            }
+        }
+        throw new IOException("the response of netfilter is incomplete");
+    }
+}

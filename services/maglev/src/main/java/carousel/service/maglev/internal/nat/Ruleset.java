@@ -1,0 +1,310 @@
+package carousel.service.maglev.internal.nat;
+
+import carousel.api.config.AddressText;
+import carousel.api.maglev.Affinity;
+import carousel.api.maglev.Backend;
+import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.Pool;
+import carousel.api.maglev.VirtualAddress;
+import carousel.service.maglev.internal.nat.Netfilter.Connection;
+import java.math.BigInteger;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/**
+ * The nftables rules for the virtual addresses whose pools use NAT. The first packet of a flow selects a slot of the
+ * Maglev table by its hash, and the kernel's connection tracking translates all further packets. Configured names enter
+ * the rules only as digests, so they cannot change the script's syntax.
+ */
+final class Ruleset {
+    /**
+     * The number of leading slots that the rules use, because nft takes too long for a whole table. Each backend's
+     * slots are spread evenly, so a prefix has about the same shares and changes as little.
+     */
+    static final int MAX_SLOTS = 16_384;
+
+    private static final int MAX_CLIENTS_PER_BACKEND = 262_144;
+    private static final String HAS_PORTS = "meta l4proto { tcp, udp, sctp }";
+
+    /** Orders the addresses as packets are matched: a specific protocol and port come first. */
+    private static final Comparator<VirtualAddress> SPECIFIC_FIRST = Comparator.comparing(
+                    (VirtualAddress address) -> address.protocol() == 0)
+            .thenComparing(address -> address.port() == 0);
+
+    /** A counter of the packets from clients, or of new flows, and its key for {@code DataPlane.counters}. */
+    record Statistic(String counter, String keyPrefix, boolean countsFlows) {}
+
+    private final ForwardingState state;
+    private final String table;
+    private final List<VirtualAddress> addresses;
+    private final List<Statistic> statistics = new ArrayList<>();
+
+    /** The definitions of the counters, sets and chains, by kind and name, such as {@code chain select}. */
+    private final Map<String, StringBuilder> objects = new LinkedHashMap<>();
+
+    Ruleset(ForwardingState state, Predicate<String> poolUsesSnat) {
+        this.state = state;
+        table = "carousel_" + state.settings().device().replaceAll("\\W", "_");
+        addresses = state.addresses().stream()
+                .filter(address -> state.poolOf(address).isTranslated())
+                .sorted(SPECIFIC_FIRST)
+                .toList();
+        // The priorities are those of nftables' dstnat (-100) and srcnat (100), and just after dstnat.
+        rule("select", "type nat hook prerouting priority -100;");
+        rule("observe", "type filter hook prerouting priority -90;");
+        rule("source", "type nat hook postrouting priority 100;");
+        Set<InetAddress> seen = new HashSet<>();
+        for (VirtualAddress address : addresses) {
+            addAddress(address, poolUsesSnat.test(address.pool()));
+            if (seen.add(address.address())) {
+                addEcho(address, poolUsesSnat.test(address.pool()));
+            }
+        }
+        addresses.stream().map(VirtualAddress::address).distinct().forEach(this::dropOtherPackets);
+    }
+
+    String table() {
+        return table;
+    }
+
+    List<VirtualAddress> addresses() {
+        return addresses;
+    }
+
+    List<Statistic> statistics() {
+        return statistics;
+    }
+
+    /** Returns the backends that may receive packets. */
+    List<Backend> backendsInUse(VirtualAddress address) {
+        return state.poolOf(address).backends().stream()
+                .filter(backend -> backend.state() != Backend.State.DOWN)
+                .toList();
+    }
+
+    /** Returns the virtual address to which these rules assign a connection. */
+    Optional<VirtualAddress> addressOf(Connection connection) {
+        return addresses.stream()
+                .filter(address -> address.address().equals(connection.address())
+                        && (address.protocol() == 0 || address.protocol() == connection.protocol())
+                        && (address.port() == 0 || address.port() == connection.port()))
+                .findFirst();
+    }
+
+    /** Returns a script that deletes the table if it exists. */
+    String deleteScript() {
+        return "add table inet " + table + "\ndelete table inet " + table + "\n";
+    }
+
+    /** Returns a script that replaces the table, whatever it contains. */
+    String createScript() {
+        return deleteScript() + definition();
+    }
+
+    /** Returns a script that replaces the rules of {@code installed}, and keeps its counts and affinities. */
+    String updateScript(Ruleset installed) {
+        StringBuilder script = new StringBuilder("flush table inet " + table + "\n");
+        for (String object : installed.objects.keySet()) {
+            if (!objects.containsKey(object)) {
+                script.append("delete ")
+                        .append(object.replace(" ", " inet " + table + " "))
+                        .append('\n');
+            }
+        }
+        return script + definition();
+    }
+
+    String definition() {
+        StringBuilder text = new StringBuilder("table inet " + table + " {\n");
+        objects.forEach((object, body) ->
+                text.append(object).append(" {\n").append(body).append("}\n"));
+        return text.append("}\n").toString();
+    }
+
+    private void rule(String chain, String rule) {
+        objects.computeIfAbsent("chain " + chain, unused -> new StringBuilder())
+                .append(rule)
+                .append('\n');
+    }
+
+    private String counter(String keyPrefix, boolean countsFlows) {
+        String name = name("counter", keyPrefix, countsFlows);
+        if (objects.putIfAbsent("counter " + name, new StringBuilder()) == null) {
+            statistics.add(new Statistic(name, keyPrefix, countsFlows));
+        }
+        return "counter name " + name;
+    }
+
+    private static String name(String kind, Object... identity) {
+        byte[] bytes = List.of(identity).toString().getBytes(StandardCharsets.UTF_8);
+        return kind + "_" + Long.toHexString(UUID.nameUUIDFromBytes(bytes).getMostSignificantBits());
+    }
+
+    private static String family(InetAddress address) {
+        return address instanceof Inet4Address ? "ip" : "ip6";
+    }
+
+    private static String destination(InetAddress address) {
+        return family(address) + " daddr " + AddressText.of(address);
+    }
+
+    private static String protocol(VirtualAddress address) {
+        if (address.protocol() != 0) {
+            return " meta l4proto " + address.protocol();
+        }
+        return address.port() == 0 ? " meta l4proto != { icmp, icmpv6 }" : " " + HAS_PORTS;
+    }
+
+    private void addAddress(VirtualAddress address, boolean usesSnat) {
+        Pool pool = state.poolOf(address);
+        String select = name("select", address.name());
+        String observe = name("observe", address.name());
+        String port = address.port() == 0 ? "" : " th dport " + address.port();
+        rule("select", destination(address.address()) + protocol(address) + port + " goto " + select);
+        String translated = "ct status dnat ct original " + destination(address.address()) + protocol(address)
+                + (address.port() == 0 ? "" : " ct original proto-dst " + address.port());
+        rule("observe", "ct direction original " + translated + " goto " + observe);
+        rule("source", translated + (usesSnat ? " masquerade" : " accept"));
+        rule(select, counter("vip." + address.name() + ".", true));
+        rule(observe, counter("vip." + address.name() + ".", false));
+        for (Backend backend : backendsInUse(address)) {
+            String toBackend = destination(backend.address())
+                    + (backend.port() == 0 ? "" : " " + HAS_PORTS + " th dport " + backend.port());
+            String remember = "";
+            Affinity affinity = address.affinity();
+            if (affinity != null && backend.state() == Backend.State.UP) {
+                String clients = clientSet(address, affinity, backend);
+                rule(select, client(address, affinity) + " @" + clients + " goto " + backendChain(pool, backend));
+                remember = " update @" + clients + " { " + client(address, affinity) + " }";
+            }
+            rule(observe, toBackend + " " + counter(backendKey(pool, backend), false) + remember + " accept");
+        }
+        selectByHash(select, address, pool);
+    }
+
+    private static String backendKey(Pool pool, Backend backend) {
+        return "backend." + pool.name() + "." + backend.name() + ".";
+    }
+
+    private String clientSet(VirtualAddress address, Affinity affinity, Backend backend) {
+        String name = name("clients", address.name(), address.address(), affinity, backend);
+        String type = address.address() instanceof Inet4Address ? "ipv4_addr" : "ipv6_addr";
+        objects.put(
+                "set " + name,
+                new StringBuilder("type " + type + "; flags dynamic, timeout; timeout " + affinity.timeoutSeconds()
+                        + "s; size " + MAX_CLIENTS_PER_BACKEND + ";\n"));
+        return name;
+    }
+
+    /** Returns the expression for the prefix of the source address that identifies a client. */
+    private static String client(VirtualAddress address, Affinity affinity) {
+        int bits = address.address().getAddress().length * Byte.SIZE;
+        String source = family(address.address()) + " saddr";
+        if (affinity.prefixLength() >= bits) {
+            return source;
+        }
+        BigInteger mask =
+                BigInteger.ONE.shiftLeft(bits).subtract(BigInteger.ONE.shiftLeft(bits - affinity.prefixLength()));
+        boolean isV4 = bits == Integer.SIZE;
+        int groupBits = isV4 ? Byte.SIZE : Short.SIZE;
+        StringJoiner text = new StringJoiner(isV4 ? "." : ":");
+        for (int shift = bits - groupBits; shift >= 0; shift -= groupBits) {
+            text.add(Integer.toString(mask.shiftRight(shift).intValue() & ((1 << groupBits) - 1), isV4 ? 10 : 16));
+        }
+        return source + " & " + text;
+    }
+
+    private void selectByHash(String chain, VirtualAddress address, Pool pool) {
+        String source = family(address.address()) + " saddr";
+        String bothAddresses = source + " . " + family(address.address()) + " daddr";
+        Affinity affinity = address.affinity();
+        String key = affinity != null
+                ? client(address, affinity)
+                : switch (address.flowKey()) {
+                    case FIVE_TUPLE -> bothAddresses + " . th sport . th dport";
+                    case THREE_TUPLE -> bothAddresses;
+                    case SOURCE -> source;
+                    case SOURCE_PORT -> source + " . th sport";
+                };
+        rule(chain, pool.table().size() == 0 ? "drop" : "goto " + slotsChain(pool, key));
+    }
+
+    /** Returns the chain that maps a hash to a backend. All addresses with this pool and key share it. */
+    private String slotsChain(Pool pool, String key) {
+        String chain = name("slots", pool.name(), key);
+        if (!objects.containsKey("chain " + chain)) {
+            int slots = Math.min(pool.table().size(), MAX_SLOTS);
+            String[] chains = new String[pool.backends().size()];
+            StringJoiner verdicts = new StringJoiner(", ", "{ ", " }");
+            for (int slot = 0; slot < slots; slot++) {
+                int index = pool.table().backend(slot);
+                if (chains[index] == null) {
+                    chains[index] = backendChain(pool, pool.backends().get(index));
+                }
+                verdicts.add(slot + ": goto " + chains[index]);
+            }
+            // Anyone who may list the rules sees the seed, so it reveals only a digest of the hash key.
+            int seed = name("seed", state.settings().hashKey()).hashCode();
+            rule(chain, String.format(Locale.ROOT, "jhash %s mod %d seed 0x%x vmap %s", key, slots, seed, verdicts));
+        }
+        return chain;
+    }
+
+    private String backendChain(Pool pool, Backend backend) {
+        String chain = name("backend", pool.name(), backend.name());
+        if (!objects.containsKey("chain " + chain)) {
+            String dnat = "dnat " + family(backend.address()) + " to ";
+            String address = AddressText.of(backend.address());
+            rule(chain, counter(backendKey(pool, backend), true));
+            if (backend.port() != 0) {
+                String host = backend.address() instanceof Inet4Address ? address : "[" + address + "]";
+                rule(chain, HAS_PORTS + " " + dnat + host + ":" + backend.port());
+            }
+            rule(chain, dnat + address);
+        }
+        return chain;
+    }
+
+    private void addEcho(VirtualAddress address, boolean usesSnat) {
+        String family = family(address.address());
+        String icmp = family.equals("ip") ? "icmp" : "icmpv6";
+        String echo = destination(address.address()) + " " + icmp + " type echo-request ";
+        Pool pool = state.poolOf(address);
+        if (address.echo() == VirtualAddress.Echo.REPLY) {
+            rule("select", echo + "redirect");
+        } else if (address.echo() == VirtualAddress.Echo.FORWARD && pool.table().size() > 0) {
+            rule(
+                    "select",
+                    echo + "goto "
+                            + backendChain(
+                                    pool, pool.backends().get(pool.table().backend(0))));
+            if (usesSnat) {
+                String original = "ct status dnat ct original " + destination(address.address());
+                rule("source", original + " meta l4proto " + icmp + " masquerade");
+            }
+        }
+    }
+
+    /** Keeps the host from routing the remaining packets back to the network, unless another plane serves them. */
+    private void dropOtherPackets(InetAddress address) {
+        boolean isShared = state.addresses().stream()
+                .anyMatch(other ->
+                        other.address().equals(address) && !state.poolOf(other).isTranslated());
+        if (!isShared) {
+            rule("observe", destination(address) + " drop");
+        }
+    }
+}
