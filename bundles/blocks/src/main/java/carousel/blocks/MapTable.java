@@ -55,6 +55,15 @@ final class MapTable implements StateMachine, Snapshots {
         return values.get(key);
     }
 
+    /** Runs a task after the listener, if there is one, has received the changes so far. */
+    void afterListener(Runnable task) {
+        if (watch == null) {
+            task.run();
+        } else {
+            watch.afterQueuedChanges(task);
+        }
+    }
+
     SortedMap<String, String> copy() {
         SortedMap<String, String> copy = new TreeMap<>();
         values.entries().forEach(entry -> copy.put(entry.getKey(), entry.getValue()));

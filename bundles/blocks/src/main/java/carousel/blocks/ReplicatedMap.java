@@ -2,6 +2,7 @@ package carousel.blocks;
 
 import carousel.api.cpg.Cpg;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -39,12 +40,17 @@ public final class ReplicatedMap implements AutoCloseable {
         void changed(String key, Optional<String> value);
     }
 
+    private final Callbacks callbacks;
     private final MapTable table;
     private final ReplicatedState state;
+    private final CompletableFuture<Void> listenerLoaded = new CompletableFuture<>();
 
-    ReplicatedMap(MapTable table, ReplicatedState state) {
+    ReplicatedMap(MapTable table, ReplicatedState state, Callbacks callbacks) {
+        this.callbacks = callbacks;
         this.table = table;
         this.state = state;
+        Futures.ignore(state.ready().thenRun(() -> table.afterListener(() -> listenerLoaded.complete(null))));
+        Futures.ignore(state.ended().thenAccept(listenerLoaded::completeExceptionally));
     }
 
     /**
@@ -54,26 +60,28 @@ public final class ReplicatedMap implements AutoCloseable {
      * @param size the number of nodes that run a member when the group is complete; must be the same on all members
      */
     public static ReplicatedMap join(Cpg cpg, String name, int size) {
-        MapTable table = new MapTable(name, null, MAX_BYTES, Callbacks.create(null));
-        return new ReplicatedMap(table, ReplicatedState.join(cpg, name, size, table));
+        return open(cpg, name, size, null);
     }
 
     /** Joins like {@link #join(Cpg, String, int)}, with a listener that also receives the initial entries. */
     public static ReplicatedMap join(Cpg cpg, String name, int size, Listener listener) {
-        MapTable table = new MapTable(
-                name,
-                (key, previous, value) -> listener.changed(key, Optional.ofNullable(value)),
-                MAX_BYTES,
-                Callbacks.create(null));
-        return new ReplicatedMap(table, ReplicatedState.join(cpg, name, size, table));
+        return open(cpg, name, size, (key, previous, value) -> listener.changed(key, Optional.ofNullable(value)));
+    }
+
+    private static ReplicatedMap open(Cpg cpg, String name, int size, Watch.@Nullable Receiver<String> listener) {
+        Callbacks callbacks = Callbacks.create(null);
+        MapTable table = new MapTable(name, listener, MAX_BYTES, callbacks);
+        return new ReplicatedMap(table, ReplicatedState.join(cpg, name, size, table), callbacks);
     }
 
     /**
-     * Returns a future that completes when this member has the group's map and accepts changes. See {@link
+     * Returns a future that completes when this member has the group's map and accepts changes, and the listener has
+     * received the initial entries. See {@link
      * ReplicatedState#ready}.
      */
     public CompletableFuture<Void> ready() {
-        return state.ready();
+        // The relay keeps the callbacks of this future off the listener's thread.
+        return state.ready().thenCompose(ready -> callbacks.toOwn(listenerLoaded));
     }
 
     /**

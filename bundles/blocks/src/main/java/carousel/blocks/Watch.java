@@ -169,6 +169,11 @@ final class Watch<V> {
         }
     }
 
+    /** Runs a task after the listener has received the changes so far. */
+    void afterQueuedChanges(Runnable task) {
+        calls.execute(task);
+    }
+
     /** Discards the queued changes and ignores further ones. */
     synchronized void close() {
         isClosed = true;

@@ -1,15 +1,19 @@
 package carousel.blocks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.text.log.Futures;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +42,8 @@ class ReplicatedMapTest {
                     SimulatedCallbacks.of(group));
             maps.add(new ReplicatedMap(
                     table,
-                    new ReplicatedState(group.cpg(node), "map", 3, table, group.executor(), group.environment())));
+                    new ReplicatedState(group.cpg(node), "map", 3, table, group.executor(), group.environment()),
+                    SimulatedCallbacks.of(group)));
         }
         group.settle();
     }
@@ -107,6 +112,25 @@ class ReplicatedMapTest {
         }
         group.change(List.of(Set.of(1, 2, 3)));
         group.settle();
+    }
+
+    @Test
+    void readyWaitsUntilTheListenerHasTheInitialEntries() {
+        await(maps.get(0).put("a", "1"));
+        Queue<Runnable> calls = new ArrayDeque<>();
+        List<String> keys = new ArrayList<>();
+        Callbacks callbacks = SimulatedCallbacks.of(group, calls::add);
+        MapTable table = new MapTable("map", (key, previous, value) -> keys.add(key), 20, callbacks);
+        ReplicatedMap late = new ReplicatedMap(
+                table,
+                new ReplicatedState(group.cpg(3), "map", 3, table, group.executor(), group.environment()),
+                callbacks);
+        CompletableFuture<Void> ready = late.ready();
+        await(late.remove("absent"));
+        assertFalse(ready.isDone());
+        calls.remove().run();
+        await(ready);
+        assertEquals(List.of("a"), keys);
     }
 
     @Test
