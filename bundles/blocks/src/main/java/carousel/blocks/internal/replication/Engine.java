@@ -11,9 +11,7 @@ import carousel.blocks.internal.replication.Peers.Peer;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,14 +43,7 @@ final class Engine implements Consensus.Listener {
     /** The protocol of release 0.2.0. It ends when this member first belongs to a lineage. */
     private @Nullable Release02Protocol earlierProtocol;
 
-    /** The operations that have a deadline, oldest first. */
-    private final Deque<Operation<?>> operations = new ArrayDeque<>();
-
-    private final List<Operation<Void>> awaitingReady = new ArrayList<>();
-
-    /** The calls of {@link #awaitReady} that only wait for the state machine. They fail if the member stops first. */
-    private final List<Operation<Void>> completingReady = new ArrayList<>();
-
+    private final Operations operations = new Operations();
     private final List<Operation<Void>> awaitingContinuation = new ArrayList<>();
 
     /** This member while it is available, and otherwise null. */
@@ -118,7 +109,7 @@ final class Engine implements Consensus.Listener {
             operation.giveUp(diagnosis.state(), diagnosis.reason());
             return false;
         }
-        operations.add(operation);
+        operations.addTimed(operation);
         return true;
     }
 
@@ -141,12 +132,10 @@ final class Engine implements Consensus.Listener {
     }
 
     void awaitReady(Operation<Void> operation) {
+        operations.awaitAvailability(operation);
         if (hasStopped()) {
-            operation.fail(new ReplicationException(Kind.NOT_APPLIED, diagnosis.state(), diagnosis.reason()));
-            return;
+            operations.failAll(diagnosis);
         }
-        awaitingReady.removeIf(waiting -> waiting.future.isDone());
-        awaitingReady.add(operation);
         consensus.requestReview();
     }
 
@@ -165,7 +154,8 @@ final class Engine implements Consensus.Listener {
                             + voters.majority() + " of them, with or without their data, and try again."));
         } else {
             operation.outcome = Kind.OUTCOME_UNKNOWN;
-            operations.add(operation);
+            operations.addTimed(operation);
+            operations.awaitAvailability(operation);
             awaitingContinuation.add(operation);
             requestContinuation();
             consensus.requestReview();
@@ -312,14 +302,11 @@ final class Engine implements Consensus.Listener {
             }
             roles.flush();
             consensus.syncAndAcknowledge();
-            barriers.flush(roles.hasLeader(), roles.isLeader());
+            barriers.flush(roles);
         } while (consensus.commitAcknowledged() || consensus.isReviewRequested());
         consensus.disk.compactIfDue(consensus.ledger(), consensus.applier);
         consensus.applier.flush(consensus.commitIndex());
         publisher.updateCounters();
-        while (!operations.isEmpty() && operations.element().isDone()) {
-            operations.remove();
-        }
         scheduleTick();
     }
 
@@ -446,25 +433,17 @@ final class Engine implements Consensus.Listener {
         diagnosis = next;
         publisher.publish(next, conflict, self, roles.leaderNode());
         if (next.state() == State.AVAILABLE) {
-            completingReady.removeIf(Operation::isDone);
-            completingReady.addAll(awaitingReady);
-            for (List<Operation<Void>> waiting : List.of(awaitingReady, awaitingContinuation)) {
-                waiting.forEach(operation -> consensus.applier.run(() -> operation.complete(null)));
-                waiting.clear();
-            }
+            operations.available(consensus.applier);
         } else if (next.rejectsOperations() && !wasRejecting) {
-            for (Operation<?> operation : operations) {
-                if (operation.outcome == Kind.NOT_APPLIED) {
-                    operation.giveUp(next.state(), next.reason());
-                }
-            }
+            operations.failUnsent(next);
         }
     }
 
     /** Runs the timer only while something is pending, so that an idle member uses no CPU time and sends nothing. */
     private void scheduleTick() {
+        boolean hasDeadlines = operations.needTimer();
         if (!isTickScheduled
-                && (!operations.isEmpty()
+                && (hasDeadlines
                         || (hasJoined && ticksSinceMembershipChange <= REPORT_TICKS)
                         || roles.isWaiting()
                         || barriers.isWaiting()
@@ -497,16 +476,11 @@ final class Engine implements Consensus.Listener {
     }
 
     private void expireOperations() {
-        long nowMillis = environment.monotonicMillis();
-        while (!operations.isEmpty() && operations.element().deadlineMillis <= nowMillis) {
-            operations
-                    .remove()
-                    .giveUp(
-                            diagnosis.state(),
-                            "The operation did not complete within "
-                                    + settings.timeout().toMillis() + " ms. " + describeDelay());
-        }
-        operations.removeIf(Operation::isDone);
+        operations.expire(
+                environment.monotonicMillis(),
+                diagnosis.state(),
+                () -> "The operation did not complete within "
+                        + settings.timeout().toMillis() + " ms. " + describeDelay());
         commands.removeFailed();
         barriers.removeObsolete();
     }
@@ -530,10 +504,7 @@ final class Engine implements Consensus.Listener {
         consensus.applier.stop();
         publisher.publish(diagnosis, null, null, 0);
         consensus.host.leave();
-        operations.forEach(operation -> operation.giveUp(state, reason));
-        operations.clear();
-        completingReady.addAll(awaitingReady);
-        completingReady.forEach(this::awaitReady);
+        operations.failAll(diagnosis);
         consensus.disk.close(onClosed);
         if (state != State.CLOSED) {
             LOG.error("Group {}: {}", settings.group(), reason, cause);

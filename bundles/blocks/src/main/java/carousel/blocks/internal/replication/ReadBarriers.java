@@ -80,8 +80,9 @@ final class ReadBarriers {
     }
 
     /** Answers the other members' queries, completes this member's barriers and starts the next query. */
-    void flush(boolean hasLeader, boolean isLeader) {
-        if (!unanswered.isEmpty() && (isLeader || consensus.isSeatedIn(consensus.configuration()))) {
+    void flush(Roles roles) {
+        boolean isLeader = roles.isLeader();
+        if (!unanswered.isEmpty() && (isLeader || roles.isSeatedByLeader())) {
             // Followers can learn of a commit before the leader does, so its commit index would be too low.
             Configuration configuration = isLeader ? consensus.configuration() : Configuration.NONE;
             for (Read read : unanswered) {
@@ -98,7 +99,7 @@ final class ReadBarriers {
                 }
             }
         }
-        if (round == null && hasLeader && !waiting.isEmpty()) {
+        if (round == null && roles.hasLeader() && !waiting.isEmpty()) {
             Read read = new Read(consensus.process, ++lastNumber);
             round = new Round(read, waiting);
             waiting = new ArrayList<>();

@@ -63,6 +63,12 @@ final class Roles {
         return leader != null ? consensus.address.nodeId() : followed != null ? followed.node() : 0;
     }
 
+    /** Returns whether this member has a seat. The leader's report can show that before this member's log does. */
+    boolean isSeatedByLeader() {
+        return consensus.isSeatedIn(consensus.configuration())
+                || (followed != null && consensus.isSeatedIn(followed.report().configuration()));
+    }
+
     boolean isReceivingSnapshot() {
         return receiver.isReceiving();
     }
