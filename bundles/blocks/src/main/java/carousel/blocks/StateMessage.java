@@ -8,10 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between the members of a {@link ReplicatedState}: one byte for the kind, then the fields, big-endian.
+ * A message between members of release 0.2.0: one byte for the kind, then the fields, big-endian.
  *
- * <p>Do not rename the nested records or their components. They are implicitly public, so the build's API compatibility
- * check would fail.
+ * <p>The replication engine has its own codec for these messages. This type stays because its nested records are
+ * implicitly public in the released jar, so the build's API compatibility check would fail without them.
  */
 sealed interface StateMessage {
     /** The size of the header that precedes a command. */
