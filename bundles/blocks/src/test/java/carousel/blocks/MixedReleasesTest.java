@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 /** Upgrades the members of a group from the released jar of 0.2.0 one by one, under load and with partitions. */
 @SuppressWarnings("FutureReturnValueIgnored") // The callbacks record the results.
 class MixedReleasesTest {
-    private static final Path JAR = Path.of("../../cnf/released/carousel/carousel.blocks/0.2.0/carousel.blocks-0.2.0.jar");
+    private static final Path JAR =
+            Path.of("../../cnf/released/carousel/carousel.blocks/0.2.0/carousel.blocks-0.2.0.jar");
     private static final int SEEDS = 30;
 
     /** Takes the package carousel.blocks from the released jar. */

@@ -210,7 +210,7 @@ final class FaultSimulation {
     }
 
     private void kill(int node, boolean losesState) {
-        if (losesState && !mayLoseState()) {
+        if (losesState && !cluster.state(node).isFinal() && !mayLoseState()) {
             return;
         }
         check();

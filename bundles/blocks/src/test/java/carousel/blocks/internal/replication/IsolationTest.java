@@ -156,7 +156,8 @@ class IsolationTest {
         }
         cluster.group.advance(6000);
         cluster.write(1, 1);
-        assertTrue(String.valueOf(cluster.replica(1).status().conflict()).contains(foreign.self().toString()));
+        assertTrue(String.valueOf(cluster.replica(1).status().conflict())
+                .contains(foreign.self().toString()));
     }
 
     @Test

@@ -79,7 +79,9 @@ class RecoveryTest {
             cluster.kill(node);
             cluster.start(voters, node);
             cluster.expect(State.AVAILABLE, nodes);
-            assertTrue(Objects.requireNonNull(cluster.replica(node).status().self()).incarnation() > stamp);
+            assertTrue(Objects.requireNonNull(cluster.replica(node).status().self())
+                            .incarnation()
+                    > stamp);
         }
         assertEquals(20 * nodes.length, cluster.commands(1).size());
     }
