@@ -94,7 +94,8 @@ static __always_inline __u32 header_sum(__u32 a, __u32 b, __u32 c, __u32 d, __u3
 	return (folded + (folded << 16 | folded >> 16)) >> 16;
 }
 
-static __always_inline enum outcome parse_v4(struct packet *p, void *data, void *end)
+/* `protocol` is 0, or the header's protocol if the caller has checked that. A constant lets the compiler omit the others. */
+static __always_inline enum outcome parse_v4(struct packet *p, void *data, void *end, const __u32 protocol)
 {
 	const struct iphdr *ip = data;
 	const __u32 *word = data;
@@ -116,7 +117,7 @@ static __always_inline enum outcome parse_v4(struct packet *p, void *data, void 
 		return DROP_IP_CHECKSUM;
 	if (ip->frag_off & bpf_htons(0x3fff))
 		return UP_FRAGMENT;
-	return parse_transport(p, data + sizeof(*ip), end, ip->protocol, p->length - sizeof(*ip), FAMILY_V4);
+	return parse_transport(p, data + sizeof(*ip), end, protocol ? protocol : ip->protocol, p->length - sizeof(*ip), FAMILY_V4);
 }
 
 static __always_inline enum outcome parse_v6(struct packet *p, void *data, void *end)

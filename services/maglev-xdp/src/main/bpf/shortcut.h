@@ -33,7 +33,7 @@ static __always_inline int send_known(struct xdp_md *ctx, void *ip, void *end, c
 	__u64 *connected, before, hash, flow = 0;
 	__u32 row, now, length;
 
-	require((family == FAMILY_V4 ? parse_v4(&p, ip, end) : parse_v6(&p, ip, end)) == GO_ON);
+	require((family == FAMILY_V4 ? parse_v4(&p, ip, end, protocol) : parse_v6(&p, ip, end)) == GO_ON);
 	epoch = current_epoch();
 	require(epoch);
 	s = &epoch->settings;
