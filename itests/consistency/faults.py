@@ -1,0 +1,198 @@
+"""Injects faults in rounds. The faults of a round overlap, and the cluster must recover after each round.
+
+The seed determines the faults, their victims and their order. It cannot determine how the JVMs are scheduled.
+"""
+
+import asyncio
+import itertools
+import random
+import signal
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
+from enum import StrEnum
+
+import network
+from cluster import NODES, Cluster
+from workload import Workload, until
+
+FAULTS_PER_ROUND = 4
+MIN_STEP_SECONDS = 0.2
+MAX_STEP_SECONDS = 5.0
+
+
+class Kind(StrEnum):
+    SPLIT = "split"
+    BRIDGE = "bridge"
+    ONE_WAY = "one-way"
+    PAUSE = "pause"
+    KILL = "kill"
+    WIPE = "kill and wipe"
+    STOP = "clean stop"
+    KILL_ALL = "kill all"
+    GROW_FIRST = "add then remove"
+    SHRINK_FIRST = "remove then add"
+
+
+PARTITIONS = (Kind.SPLIT, Kind.BRIDGE, Kind.ONE_WAY)
+REPLACEMENTS = (Kind.GROW_FIRST, Kind.SHRINK_FIRST)
+
+
+@dataclass(eq=False)
+class Fault:
+    kind: Kind
+    victims: list[int]
+
+
+def rounds(rng: random.Random) -> Iterator[list[Kind]]:
+    """Yields the kinds of each round's faults. The first three rounds contain every kind."""
+    kinds = [*Kind, Kind.SPLIT, Kind.PAUSE]
+    while True:
+        rng.shuffle(kinds)
+        batch = [kinds[first : first + FAULTS_PER_ROUND] for first in range(0, len(kinds), FAULTS_PER_ROUND)]
+        if all(sum(kind in REPLACEMENTS for kind in each) <= 1 for each in batch):
+            yield from batch
+            # Later batches have more of the faults that start no JVM, which keeps a long run cheap.
+            kinds = [*Kind, Kind.WIPE, Kind.KILL, *[Kind.SPLIT, Kind.SPLIT, Kind.PAUSE] * 8]
+            kinds += [Kind.BRIDGE, Kind.ONE_WAY] * 4
+
+
+class Injector:
+    def __init__(self, cluster: Cluster, workload: Workload, rng: random.Random, tasks: asyncio.TaskGroup) -> None:
+        self.counts: Counter[Kind] = Counter()
+        self._cluster = cluster
+        self._workload = workload
+        self._rng = rng
+        self._tasks = tasks
+        self._partition: Fault | None = None
+        self._replacement: asyncio.Task[None] | None = None
+        # The nodes that have lost their data in this round, and so may not count toward a majority yet.
+        self._wiped: set[int] = set()
+
+    async def run_round(self, kinds: list[Kind]) -> None:
+        rng = self._rng
+        faults = self._choose_victims(kinds)
+        # Each fault appears twice, for its beginning and for its end.
+        steps = rng.sample(faults * 2, 2 * len(faults))
+        clients = self._tasks.create_task(self._workload.run())
+        for index, fault in enumerate(steps):
+            # The fault should hit operations that are in flight.
+            self._workload.burst()
+            await asyncio.sleep(rng.uniform(0, 0.02))
+            await (self._end(fault) if fault in steps[:index] else self._begin(fault))
+            seconds = rng.uniform(MIN_STEP_SECONDS, MAX_STEP_SECONDS)
+            await asyncio.sleep(seconds)
+            # After a short step, the next fault should find the cluster still recovering.
+            if seconds > MAX_STEP_SECONDS / 2 and (majority := self._healthy_majority()):
+                await self._workload.await_writes(majority)
+                self._cluster.counts["majorities that had to write between faults"] += 1
+        await until("the change of the members is complete", self._is_replaced)
+        clients.cancel()
+        await self._workload.await_recovery()
+        self._cluster.log("recovered")
+        self._replacement = None
+        self._wiped.clear()
+
+    def _choose_victims(self, kinds: list[Kind]) -> list[Fault]:
+        rng = self._rng
+        members = sorted(self._cluster.members)
+        # Only a minority may lose its data. A replacement can leave four voters, whose minority is one node.
+        may_lose_data = rng.sample(members, 1 if set(kinds) & set(REPLACEMENTS) else 2)
+        faults = []
+        for kind in kinds:
+            if kind == Kind.KILL_ALL:
+                victims = list(NODES)
+            elif kind == Kind.WIPE:
+                victims = rng.sample(may_lose_data, rng.randint(1, len(may_lose_data)))
+            elif kind in REPLACEMENTS:
+                victims = [rng.choice(members), *(node for node in NODES if node not in members)]
+            elif kind == Kind.BRIDGE:
+                victims = rng.sample(members, 3)
+            else:
+                victims = rng.sample(members, rng.choice([1, 2, 2, 3] if kind in PARTITIONS else [1, 1, 2, 3]))
+            faults.append(Fault(kind, victims))
+        return faults
+
+    async def _begin(self, fault: Fault) -> None:
+        cluster = self._cluster
+        cluster.log(f"begin {fault.kind} {fault.victims}")
+        self.counts[fault.kind] += 1
+        if fault.kind in PARTITIONS:
+            self._partition = fault
+            network.block(self._blocked_paths(fault))
+        elif fault.kind in REPLACEMENTS:
+            self._replacement = self._tasks.create_task(self._replace(fault))
+        elif fault.kind == Kind.PAUSE:
+            for node in fault.victims:
+                cluster.pause(node, True)
+        elif fault.kind == Kind.WIPE:
+            self._wiped.update(fault.victims)
+            for node in fault.victims:
+                await cluster.wipe(node)
+        else:
+            number = signal.SIGTERM if fault.kind == Kind.STOP else signal.SIGKILL
+
+            async def stop() -> bool:
+                await cluster.stop(fault.victims, number)
+                return True
+
+            await until(f"the nodes {fault.victims} have exited", stop)
+
+    async def _end(self, fault: Fault) -> None:
+        if fault.kind in REPLACEMENTS or (fault.kind in PARTITIONS and self._partition is not fault):
+            return  # A replacement ends by itself, and a partition ends when the next one begins.
+        self._cluster.log(f"end {fault.kind} {fault.victims}")
+        if fault.kind in PARTITIONS:
+            self._partition = None
+            network.block([])
+            return
+        for node in fault.victims:
+            if fault.kind == Kind.PAUSE:
+                self._cluster.pause(node, False)
+            else:
+                await self._cluster.start(node)
+
+    def _blocked_paths(self, fault: Fault) -> list[tuple[int, int]]:
+        # The first victim of a bridge is the node that still reaches both sides.
+        side = fault.victims[1:] if fault.kind == Kind.BRIDGE else fault.victims
+        outward = list(itertools.product(side, (node for node in NODES if node not in fault.victims)))
+        inward = [(receiver, sender) for sender, receiver in outward]
+        return self._rng.choice([outward, inward]) if fault.kind == Kind.ONE_WAY else outward + inward
+
+    def _healthy_majority(self) -> list[int]:
+        """Returns the nodes that must be able to write in spite of the current faults, which may be none."""
+        if self._replacement or (self._partition and self._partition.kind != Kind.SPLIT):
+            return []
+        running = {node for node, jvm in self._cluster.jvms.items() if not jvm.is_paused} - self._wiped
+        victims = set(self._partition.victims if self._partition else [])
+        side = max(running & victims, running - victims, key=len)
+        return sorted(side) if 2 * len(side) > len(self._cluster.members) else []
+
+    async def _is_replaced(self) -> bool:
+        return self._replacement is None or self._replacement.done()
+
+    async def _replace(self, fault: Fault) -> None:
+        """Replaces a member while the round's other faults continue."""
+        cluster = self._cluster
+        old, new = fault.victims
+        callers = sorted(set(cluster.members) - {old})
+
+        async def repeat(kind: str, node: int, *addresses: str) -> None:
+            for caller in itertools.cycle(callers):
+                if (await cluster.call(caller, kind, node, *addresses)).is_ok:
+                    cluster.log(f"completed {kind} {node}")
+                    return
+                await asyncio.sleep(0.5)
+
+        async def add() -> None:
+            cluster.members[new] = (*cluster.members, new)
+            await cluster.start(new)
+            await repeat("add-member", new, network.address(new))
+
+        async def remove() -> None:
+            await repeat("remove-member", old)
+            del cluster.members[old]
+            await cluster.wipe(old)
+
+        for step in (add, remove) if fault.kind == Kind.GROW_FIRST else (remove, add):
+            await step()
