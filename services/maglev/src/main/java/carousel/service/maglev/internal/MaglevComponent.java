@@ -5,6 +5,7 @@ import carousel.api.cpg.Cpg;
 import carousel.api.maglev.DataPlane;
 import carousel.api.process.DaemonThreads;
 import carousel.api.quorum.Quorum;
+import carousel.api.sam.Sam;
 import carousel.api.service.ClusterService;
 import carousel.service.maglev.internal.control.Installer;
 import carousel.service.maglev.internal.control.MaglevService;
@@ -33,7 +34,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /**
- * Registers the load balancer's service and its TUN and NAT data planes, and connects the service to cmap, CPG, quorum and all data
+ * Registers the load balancer's service and its TUN and NAT data planes, and connects the service to cmap, CPG, quorum, SAM and all data
  * planes.
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = MaglevComponent.class, immediate = true)
@@ -143,5 +144,17 @@ public final class MaglevComponent {
 
     void unbindQuorum(Quorum quorum) {
         service.unbindQuorum(quorum);
+    }
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    void bindSam(Sam sam) {
+        service.bindSam(sam);
+    }
+
+    void unbindSam(Sam sam) {
+        service.unbindSam(sam);
     }
 }

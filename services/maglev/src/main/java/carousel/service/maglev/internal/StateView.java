@@ -39,7 +39,7 @@ final class StateView {
 
     String text() {
         StringBuilder text = new StringBuilder("epoch " + state.epoch() + "\n");
-        if (state.addresses().isEmpty()) {
+        if (state.addresses().isEmpty() && report.floating().isEmpty()) {
             text.append(
                     "This node does not forward packets: it has no maglev.tunnel.ID key, or no virtual address is configured.\n");
         }
@@ -49,6 +49,13 @@ final class StateView {
                         problem -> text.append(Printable.of(problem.toString())).append('\n'));
         if (!report.problem().isEmpty()) {
             text.append("Configuration not applied: ").append(report.problem()).append('\n');
+        }
+        if (!report.floating().isEmpty()) {
+            text.append('\n').append(FloatingView.table(report.floating()));
+            if (state.addresses().isEmpty() && state.pools().isEmpty()) {
+                return text.toString();
+            }
+            text.append('\n');
         }
         return text + "\n" + addressTable() + "\n\n" + backendTable() + "\n\n" + planeTable();
     }
@@ -192,6 +199,7 @@ final class StateView {
             }
         }
         json.put("backends", backends);
+        json.put("floating", report.floating().stream().map(FloatingView::json).toList());
         return json;
     }
 

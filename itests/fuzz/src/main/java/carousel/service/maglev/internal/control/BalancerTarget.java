@@ -37,6 +37,7 @@ public final class BalancerTarget {
             "vip.web.addr", "192.0.2.10",
             "pool.web.backends", "10.77.0.11 10.77.0.12",
             "pool.web.slow_start_ms", "1000",
+            "floating.web.addr", "192.0.2.10",
             "check.web.port", "80"));
 
     private final ManualLoop loop = new ManualLoop();
@@ -54,7 +55,8 @@ public final class BalancerTarget {
                 () -> true,
                 () -> "1".repeat(32),
                 new Installer(DISCARD, new RouteAnnouncer(DISCARD, loop::nanoTime, Duration.ZERO)),
-                (probe, answer) -> loop.execute(() -> answer.accept(CheckResult.PASSED)));
+                (probe, answer) -> loop.execute(() -> answer.accept(CheckResult.PASSED)),
+                assignment -> {});
         group.togglePeer();
     }
 

@@ -65,6 +65,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     private final Supplier<String> ownHashKey;
     private final Installer installer;
     private final HealthMonitor health;
+    private final Elector elector;
     private final SlowStartTimers slowStartTimers;
     private final StartupGate startupGate;
     private final PendingChanges pendingChanges;
@@ -99,7 +100,8 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
             BooleanSupplier isQuorate,
             Supplier<String> ownHashKey,
             Installer installer,
-            Prober prober) {
+            Prober prober,
+            FloatingHost floatingHost) {
         this.nodeId = nodeId;
         this.loop = loop;
         this.keys = new MapKeys(map);
@@ -108,6 +110,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         this.ownHashKey = ownHashKey;
         this.installer = installer;
         health = new HealthMonitor(nodeId, loop, prober, this::report, installer::setFindings);
+        elector = new Elector(nodeId, loop, isQuorate, bid -> send(BalancerMessages.encode(bid)), floatingHost);
         pendingChanges = new PendingChanges(loop);
         slowStartTimers = new SlowStartTimers(loop, this::step);
         startupGate = new StartupGate(nodeId, loop, installer);
@@ -160,8 +163,13 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
 
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
-        if (agreement != null && !isStopped) {
+        if (agreement == null || isStopped) {
+            return;
+        }
+        if (!BalancerMessages.isCandidacy(message)) {
             agreement.delivered(sender, message);
+        } else if (BalancerMessages.decode(message).orElse(null) instanceof Candidacy candidacy) {
+            elector.delivered(sender, candidacy);
         }
     }
 
@@ -175,7 +183,11 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         List<GroupMember> balancers = change.participants().members();
         if (balancers.stream().noneMatch(member -> member.nodeId() == nodeId)) {
             current.left();
+            elector.membershipChanged(List.of(), false);
         } else if (change.concernsParticipants()) {
+            if (change.changesParticipants()) {
+                elector.membershipChanged(balancers, hasOldNodes);
+            }
             current.membershipChanged(balancers, change.commonView(), change.startsStateExchange());
             stateTimeout.start(STATE_TIMEOUT_NANOS);
         } else if (!change.all().joined().isEmpty() && !stateForObservers.isRunning()) {
@@ -198,6 +210,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         if (current != null && !isStopped) {
             LOG.warn("This node lost its membership in the balancer group and will rejoin: {}", reason);
             current.left();
+            elector.membershipChanged(List.of(), false);
             session = null;
             proposal.start(POLL_INTERVAL_NANOS);
         }
@@ -314,6 +327,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
         proposalDiscarded();
         health.apply(current.configuration());
+        elector.configure(current.configuration().floating());
         slowStartTimers.apply(now, current.configuration());
         startupGate.apply(now, current.configuration());
         pendingChanges.agreed(now);
@@ -347,6 +361,10 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         return agreement == null ? null : agreement.agreed();
     }
 
+    Elector elector() {
+        return elector;
+    }
+
     HealthMonitor health() {
         return health;
     }
@@ -375,6 +393,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         pollTimer.cancel();
         stateTimeout.cancel();
         stateForObservers.cancel();
+        elector.stop();
         health.stop();
         slowStartTimers.stop();
         startupGate.stop();

@@ -26,6 +26,7 @@ import java.util.TreeSet;
  *            kind 3 (health)   results
  *            kind 4 (steps)    backends (string, i32)
  *            kind 5 (settle)   view i32
+ *            kind 6 (candidacy)  see CandidacyFormat; release 0.2.0 ignores it
  *            results           dead (string), complete u8
  * </pre>
  */
@@ -36,11 +37,12 @@ final class BalancerMessages {
     private static final int HEALTH = 3;
     private static final int STEPS = 4;
     private static final int SETTLE = 5;
+    private static final int CANDIDACY = 6;
     private static final int MAX_TEXT_BYTES = 65_536;
 
     private BalancerMessages() {}
 
-    sealed interface Message {}
+    sealed interface Message permits State, Change, Health, Steps, Settle, Candidacy {}
 
     /**
      * A balancer's complete state, which it sends whenever members have joined the process group.
@@ -116,13 +118,16 @@ final class BalancerMessages {
         } else if (message instanceof Settle settle) {
             output.writeByte(SETTLE);
             output.writeInt(settle.view());
+        } else if (message instanceof Candidacy candidacy) {
+            output.writeByte(CANDIDACY);
+            CandidacyFormat.write(output, candidacy);
         } else {
             output.writeByte(STEPS);
             write(output, ((Steps) message).steps());
         }
     }
 
-    private static void write(DataOutputStream output, String text) throws IOException {
+    static void write(DataOutputStream output, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         output.writeInt(bytes.length);
         output.write(bytes);
@@ -142,6 +147,11 @@ final class BalancerMessages {
             write(output, name);
         }
         output.writeBoolean(results.isComplete());
+    }
+
+    /** Returns whether a message is a {@link Candidacy}, without decoding it. */
+    static boolean isCandidacy(ByteBuffer message) {
+        return message.remaining() > 1 && message.get(message.position() + 1) == CANDIDACY;
     }
 
     /** Decodes a message, or returns nothing if it is malformed. Drops keys that nodes must not share. */
@@ -166,6 +176,7 @@ final class BalancerMessages {
                 case HEALTH -> new Health(results(input));
                 case STEPS -> new Steps(steps(input));
                 case SETTLE -> new Settle(input.readInt());
+                case CANDIDACY -> CandidacyFormat.read(input);
                 default -> throw new IOException("unknown message kind");
             };
             return input.available() == 0 ? Optional.of(decoded) : Optional.empty();
@@ -174,7 +185,7 @@ final class BalancerMessages {
         }
     }
 
-    private static String text(DataInputStream input) throws IOException {
+    static String text(DataInputStream input) throws IOException {
         int length = input.readInt();
         if (length < 0 || length > Math.min(input.available(), MAX_TEXT_BYTES)) {
             throw new IOException("invalid string length of " + length + " bytes");

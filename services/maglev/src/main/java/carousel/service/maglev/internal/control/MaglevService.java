@@ -5,6 +5,8 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.cpg.Cpg;
 import carousel.api.quorum.Quorum;
+import carousel.api.quorum.QuorumTrack;
+import carousel.api.sam.Sam;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
@@ -13,11 +15,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +43,9 @@ public final class MaglevService extends AbstractClusterService implements Local
     private final Installer installer;
     private final Executor disk;
     private final SecureRandom random = new SecureRandom();
+    private final OwnerRequirements requirements = new OwnerRequirements();
+    private final AddressKeeper keeper;
+    private volatile @Nullable QuorumTrack quorumTrack;
     private volatile @Nullable Icmap map;
     private volatile @Nullable Cpg cpg;
     private volatile @Nullable Quorum quorum;
@@ -60,6 +67,31 @@ public final class MaglevService extends AbstractClusterService implements Local
         super(SERVICE_ID, "maglev", "carousel load balancing service");
         this.installer = installer;
         this.disk = disk;
+        keeper = new AddressKeeper(
+                requirements,
+                ability -> withElector(elector -> elector.abilityChanged(ability)),
+                installer::requestReconcile);
+        installer.addStep(keeper);
+    }
+
+    /** Runs an action on the event loop, if a balancer is running. */
+    private void withElector(Consumer<Elector> action) {
+        ServiceContext node = context;
+        if (node != null) {
+            node.loop().tryExecute(() -> {
+                if (balancer != null) {
+                    action.accept(balancer.elector());
+                }
+            });
+        }
+    }
+
+    public void bindSam(Sam sam) {
+        requirements.bind(sam);
+    }
+
+    public void unbindSam(Sam sam) {
+        requirements.unbind(sam);
     }
 
     public void bindMap(Icmap newMap) {
@@ -89,12 +121,23 @@ public final class MaglevService extends AbstractClusterService implements Local
     }
 
     public void bindQuorum(Quorum newQuorum) {
+        stopTrackingQuorum();
         quorum = newQuorum;
+        quorumTrack = newQuorum.track(state -> withElector(Elector::refresh));
+    }
+
+    private void stopTrackingQuorum() {
+        QuorumTrack track = quorumTrack;
+        quorumTrack = null;
+        if (track != null) {
+            track.close();
+        }
     }
 
     /** Removes the quorum service. Without one, configuration changes are always allowed. */
     public void unbindQuorum(Quorum oldQuorum) {
         if (oldQuorum.equals(quorum)) {
+            stopTrackingQuorum();
             quorum = null;
         }
     }
@@ -123,7 +166,10 @@ public final class MaglevService extends AbstractClusterService implements Local
                     e.getMessage());
             return;
         }
-        balancer = new Balancer(node.nodeId(), node.loop(), keys, groups, this::isQuorate, hashKey, installer, prober);
+        keeper.setNodeId(node.nodeId());
+        balancer = new Balancer(
+                node.nodeId(), node.loop(), keys, groups, this::isQuorate, hashKey, installer, prober, keeper);
+        balancer.elector().abilityChanged(keeper.ability());
     }
 
     private boolean isQuorate() {
@@ -214,7 +260,8 @@ public final class MaglevService extends AbstractClusterService implements Local
                         agreed.steps(),
                         agreed.dead(),
                         running.health().statistics(),
-                        running.weights());
+                        running.weights(),
+                        running.elector().statuses());
     }
 
     /**
@@ -225,14 +272,16 @@ public final class MaglevService extends AbstractClusterService implements Local
      * @param dead the names of the probes that a majority of the nodes finds dead
      * @param probes this node's health check statistics, by probe name
      * @param weights the configured weights, by {@code POOL/BACKEND}
+     * @param floating the floating addresses and their owners
      */
     public record Report(
             String problem,
             Map<String, Integer> steps,
             Set<String> dead,
             Map<String, ProbeStatistics> probes,
-            Map<String, Integer> weights) {
-        static final Report EMPTY = new Report("", Map.of(), Set.of(), Map.of(), Map.of());
+            Map<String, Integer> weights,
+            List<FloatingStatus> floating) {
+        static final Report EMPTY = new Report("", Map.of(), Set.of(), Map.of(), Map.of(), List.of());
     }
 
     @Override

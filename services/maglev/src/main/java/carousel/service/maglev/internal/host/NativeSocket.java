@@ -51,6 +51,8 @@ public final class NativeSocket implements AutoCloseable {
 
         static native long sendto(int socket, byte[] data, long length, int flags, byte[] address, int addressLength);
 
+        static native long send(int socket, byte[] data, long length, int flags);
+
         static native long recv(int socket, byte[] data, long length, int flags);
 
         static native int poll(byte[] entries, long count, int timeoutMillis);
@@ -141,9 +143,13 @@ public final class NativeSocket implements AutoCloseable {
         checked(Calls.sendto(descriptor, data, data.length, 0, socketAddress(destination), ADDRESS_BYTES));
     }
 
-    /** Sends to the kernel on a netlink socket. */
+    /** Sends to the kernel on a netlink socket, or through the interface of a bound packet socket. */
     public void send(byte[] data) throws IOException {
-        checked(Calls.sendto(descriptor, data, data.length, 0, new byte[0], 0));
+        checked(Calls.send(descriptor, data, data.length, 0));
+    }
+
+    void setOption(int level, int option, byte[] value) throws IOException {
+        checked(Calls.setsockopt(descriptor, level, option, value, value.length));
     }
 
     /** Receives one datagram, and truncates it if it does not fit. Returns its length, or -1 if there is none. */

@@ -7,6 +7,7 @@ import java.util.Collection;
 public final class SocketFilter {
     private static final int INSTRUCTION_BYTES = 8;
     private static final int LOAD_WORD = 0x20;
+    private static final int LOAD_BYTE = 0x30;
     private static final int JUMP = 0x05;
     private static final int JUMP_IF_EQUAL = 0x15;
     private static final int RETURN = 0x06;
@@ -28,8 +29,17 @@ public final class SocketFilter {
      * are too many values, so the reader must still check each packet.
      */
     public SocketFilter require(int offset, Collection<Integer> values) {
+        return require(LOAD_WORD, offset, values);
+    }
+
+    /** Requires that the byte at an offset has one of these values. */
+    SocketFilter requireByte(int offset, Collection<Integer> values) {
+        return require(LOAD_BYTE, offset, values);
+    }
+
+    private SocketFilter require(int load, int offset, Collection<Integer> values) {
         if (values.size() <= MAX_VALUES) {
-            add(LOAD_WORD, 0, offset);
+            add(load, 0, offset);
             int left = values.size();
             for (int value : values) {
                 left--;

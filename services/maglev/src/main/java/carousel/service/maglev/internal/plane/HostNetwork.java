@@ -18,6 +18,7 @@ record HostNetwork(List<Link> links, List<Address> addresses) {
     static final int LINK_MTU = 4;
     static final int UP = 1;
     private static final int LINK_TYPE = 2;
+    private static final int LINK_MAC = 1;
     private static final int LINK_NAME = 3;
     private static final int LINK_MASTER = 10;
     private static final int LOWER_UP = 0x10000;
@@ -38,8 +39,9 @@ record HostNetwork(List<Link> links, List<Address> addresses) {
      * A network interface.
      *
      * @param isPort whether it belongs to a bridge or bond, which receives its packets instead
+     * @param mac the MAC address of an Ethernet interface, in the low 48 bits
      */
-    record Link(int index, String name, boolean isEthernet, boolean isPort, int flags, int mtuBytes) {
+    record Link(int index, String name, boolean isEthernet, boolean isPort, int flags, int mtuBytes, long mac) {
         boolean isUp() {
             return (flags & UP) != 0;
         }
@@ -69,7 +71,8 @@ record HostNetwork(List<Link> links, List<Address> addresses) {
                     link.shortAt(LINK_TYPE) == ETHERNET,
                     link.number(LINK_MASTER) != 0,
                     link.intAt(LINK_FLAGS),
-                    link.number(LINK_MTU)));
+                    link.number(LINK_MTU),
+                    mac(link.attribute(LINK_MAC))));
         }
         List<Address> addresses = new ArrayList<>();
         for (NetlinkMessage entry : netlink.dump(new NetlinkMessage(Kind.ADDRESS, 0))) {
@@ -84,6 +87,14 @@ record HostNetwork(List<Link> links, List<Address> addresses) {
             }
         }
         return new HostNetwork(links, addresses);
+    }
+
+    private static long mac(@Nullable ByteBuffer bytes) {
+        long mac = 0;
+        while (bytes != null && bytes.hasRemaining()) {
+            mac = (mac << Byte.SIZE) | Byte.toUnsignedInt(bytes.get());
+        }
+        return mac;
     }
 
     @Nullable

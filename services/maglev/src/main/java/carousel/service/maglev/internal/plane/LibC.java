@@ -13,6 +13,7 @@ final class LibC {
     static final int EINTR = 4;
     static final int EAGAIN = 11;
     static final int EBUSY = 16;
+    static final int EADDRNOTAVAIL = 99;
 
     private static boolean loaded;
 

@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 final class LocalBackends {
     private static final int FIRST_TABLE = 0x4d00_0000;
     private static final int SCOPE_HOST = 254;
-    private static final int ADDRESS_LIFETIMES = 6;
-    private static final int ADDRESS_FLAGS = 8;
-    private static final int NO_DAD = 0x02;
+    static final int ADDRESS_LIFETIMES = 6;
+    static final int ADDRESS_FLAGS = 8;
+    static final int NO_DAD = 0x02;
     private static final int NO_PREFIX_ROUTE = 0x200;
     private static final int FOREVER = -1;
 
@@ -47,7 +47,12 @@ final class LocalBackends {
         this.netlink = netlink;
         this.host = host;
         this.changes = changes;
-        table = FIRST_TABLE | (device.hashCode() & 0xffff);
+        table = table(device);
+    }
+
+    /** Returns the number of the routing table that belongs to a TUN device. */
+    static int table(String device) {
+        return FIRST_TABLE | (device.hashCode() & 0xffff);
     }
 
     /** Returns whether this class has added an address. */

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the kernel's routes to single addresses. */
@@ -42,6 +44,12 @@ record Routes(Netlink netlink) {
 
     /** Higher than the default metrics, so that a route to the device takes precedence. */
     private static final int BLACKHOLE_METRIC = 4096;
+
+    /** Distinguishes the standby routes from those that {@link #list} returns. */
+    private static final int PROTOCOL_STATIC = 4;
+
+    /** Ranks a standby route after the route to the device, and before the blackhole. */
+    private static final int STANDBY_METRIC = 2048;
 
     /** A route to one address through the interface with the index {@code link}, or {@link #BLACKHOLE}. */
     record Route(InetAddress address, int table, int link) {}
@@ -113,6 +121,40 @@ record Routes(Netlink netlink) {
 
     void delete(Route route) throws IOException {
         netlink.delete(message(route));
+    }
+
+    /** Makes the standby routes of a table lead exactly these addresses to their gateways. */
+    void setStandby(int table, Map<InetAddress, InetAddress> gateways) throws IOException {
+        Map<InetAddress, InetAddress> missing = new HashMap<>(gateways);
+        for (int family : new int[] {Netlink.AF_INET, Netlink.AF_INET6}) {
+            NetlinkMessage filter = new NetlinkMessage(Kind.ROUTE, family)
+                    .setByte(PROTOCOL, PROTOCOL_STATIC)
+                    .with(TABLE, table);
+            for (NetlinkMessage route : netlink.dump(filter)) {
+                InetAddress address = NetlinkMessage.address(route.attribute(DESTINATION));
+                InetAddress gateway = NetlinkMessage.address(route.attribute(GATEWAY));
+                if (address != null
+                        && gateway != null
+                        && route.byteAt(0) == family
+                        && route.number(TABLE) == table
+                        && route.byteAt(PROTOCOL) == PROTOCOL_STATIC
+                        && !missing.remove(address, gateway)) {
+                    netlink.delete(standby(table, address, gateway));
+                }
+            }
+        }
+        for (Map.Entry<InetAddress, InetAddress> route : missing.entrySet()) {
+            netlink.replace(standby(table, route.getKey(), route.getValue()));
+        }
+    }
+
+    private static NetlinkMessage standby(int table, InetAddress address, InetAddress gateway) {
+        return to(address)
+                .setByte(PROTOCOL, PROTOCOL_STATIC)
+                .setByte(TYPE, TYPE_UNICAST)
+                .with(TABLE, table)
+                .with(METRIC, STANDBY_METRIC)
+                .with(GATEWAY, gateway.getAddress());
     }
 
     private static NetlinkMessage message(Route route) {

@@ -124,7 +124,7 @@ public final class TunPlane implements DataPlane, FlowKeeper, AutoCloseable {
         }
     }
 
-    private static void loadNativeCalls() throws IOException {
+    static void loadNativeCalls() throws IOException {
         try {
             LibC.load();
         } catch (UnsatisfiedLinkError | NoClassDefFoundError e) {

@@ -33,6 +33,7 @@ final class TestCluster {
         final Installer installer =
                 new Installer(Runnable::run, new RouteAnnouncer(Runnable::run, loop::nanoTime, Duration.ofSeconds(10)));
         final Balancer balancer;
+        FloatingHost.Assignment assignment = FloatingHost.Assignment.NONE;
 
         private Node(int id, Map<String, String> keys) {
             keys.forEach(this::set);
@@ -48,7 +49,8 @@ final class TestCluster {
                     (probe, answer) -> loop.execute(() -> answer.accept(
                             unreachable.contains(probe.address().getHostAddress())
                                     ? CheckResult.failed("no response")
-                                    : CheckResult.PASSED)));
+                                    : CheckResult.PASSED)),
+                    next -> assignment = next);
         }
 
         void set(String key, String value) {
