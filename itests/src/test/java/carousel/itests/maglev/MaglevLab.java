@@ -30,7 +30,7 @@ final class MaglevLab {
     static final Path COMMANDS = Path.of(System.getProperty("carousel.program")).resolveSibling("cnf/commands");
 
     private static final String SCRIPT = COMMANDS.resolve("maglev-lab").toString();
-    private static final String NAME = "maglev" + ProcessHandle.current().pid();
+    static final String NAME = "maglev" + ProcessHandle.current().pid();
 
     private final Path directory;
     private final Wrapper wrapper;

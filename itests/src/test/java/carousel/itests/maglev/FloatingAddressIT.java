@@ -1,0 +1,298 @@
+package carousel.itests.maglev;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.Await;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the two-server tutorial with nginx. The tests share the servers, and the last one kills a node. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class FloatingAddressIT {
+    private static final String WEB = "192.0.2.10";
+    private static final String WEB6 = "2001:db8::10";
+    private static final List<String> PLAIN = List.of("192.0.2.20", "2001:db8::20");
+
+    /**
+     * Starts 24 downloads, so that each server gets one except once in eight million runs. For each input line, every
+     * download reads that many lines, which far exceeds its receive buffer. It prints the servers' names.
+     */
+    private static final String DOWNLOADS = """
+            import socket, sys
+
+            def start():
+                client = socket.socket(socket.AF_INET6 if ":" in sys.argv[1] else socket.AF_INET)
+                client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 32768)
+                client.settimeout(60)
+                client.connect((sys.argv[1], 80))
+                client.sendall(b"GET /large HTTP/1.0\\r\\n\\r\\n")
+                file = client.makefile("rb")
+                while file.readline().strip():
+                    pass
+                return file, file.readline()
+
+            downloads = [start() for _ in range(24)]
+            for request in sys.stdin:
+                for file, line in downloads:
+                    if file.read(len(line) * int(request)) != line * int(request):
+                        sys.exit("a download is incomplete")
+                print(*sorted({line.decode().strip() for _, line in downloads}), flush=True)
+            """;
+
+    @TempDir
+    static Path directory;
+
+    private static TwoServerLab lab;
+
+    private static final class Downloads implements AutoCloseable {
+        private static final int STEP_LINES = 25_000;
+
+        private final Process process;
+        private final Writer requests;
+        private final BufferedReader responses;
+        private int linesLeft = TwoServerLab.LARGE_FILE_LINES - 1;
+
+        Downloads(String address) throws IOException {
+            process = new ProcessBuilder(MaglevLab.command("client", "python3", "-c", DOWNLOADS, address))
+                    .redirectErrorStream(true)
+                    .start();
+            requests = process.outputWriter(StandardCharsets.UTF_8);
+            responses = process.inputReader(StandardCharsets.UTF_8);
+        }
+
+        void assertContinue() throws IOException {
+            read(STEP_LINES);
+        }
+
+        void assertComplete() throws IOException {
+            read(linesLeft);
+        }
+
+        private void read(int lines) throws IOException {
+            linesLeft -= lines;
+            requests.write(lines + "\n");
+            requests.flush();
+            assertEquals(
+                    "server1 server2",
+                    responses.readLine(),
+                    () -> responses.lines().toList() + lab.logs());
+        }
+
+        @Override
+        public void close() {
+            process.destroy();
+        }
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        Optional<String> missing = MaglevLab.missing();
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        assumeTrue(Files.exists(Path.of("/usr/sbin/nginx")), "skipped: the package nginx is not installed");
+        lab = new TwoServerLab(directory);
+        lab.start("sam {\napplication {\nname: clock\ncommand: sleep 3600\n}\n}\n");
+        awaitBothReady();
+    }
+
+    @AfterAll
+    static void end() throws Exception {
+        if (lab != null) {
+            lab.close();
+        }
+    }
+
+    private static void await(String description, Await.Assertion assertion) throws InterruptedException {
+        try {
+            Await.untilAsserted(description, MaglevLab.TIMEOUT, assertion);
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "\n" + lab.logs(), e);
+        }
+    }
+
+    private static void awaitStatus(int node, String pattern) throws InterruptedException {
+        await("node " + node + " shows " + pattern, () -> {
+            String status = lab.node(node).shell("carousel:maglev");
+            assertTrue(Pattern.compile(pattern).matcher(status).find(), status);
+        });
+    }
+
+    private static void awaitBothReady() throws InterruptedException {
+        for (int node = 1; node <= 2; node++) {
+            awaitStatus(node, "web +192.0.2.10 +node \\d +100 +(owner|standby)");
+            awaitStatus(node, "192.0.2.1 +up.*alive\\s+web +192.0.2.2 +up.*alive");
+        }
+    }
+
+    /** Returns the owner's node id according to a node, or 0. */
+    private static int owner(int node, String name) throws IOException {
+        String json = lab.node(node).shell("carousel:maglev --json");
+        Matcher owner = Pattern.compile("\"" + name + "\", \"addresses\": [^]]*], \"owner\": (\\d)")
+                .matcher(json);
+        assertTrue(owner.find(), json);
+        return Integer.parseInt(owner.group(1));
+    }
+
+    private static void awaitOwner(String name, int node) throws InterruptedException {
+        await("node " + node + " owns " + name, () -> assertEquals(node, owner(node, name)));
+    }
+
+    private static void set(String key, String value) throws IOException {
+        lab.node(1).shell("carousel:cmapctl -s maglev." + key + " str '" + value + "'");
+    }
+
+    /** Waits without sending packets, so only an announcement can update the client's entry. */
+    private static void awaitAnnouncement(String address, int node) throws InterruptedException {
+        await("the client maps " + address + " to node " + node, () -> {
+            String entry = MaglevLab.run("client", "ip", "neighbour", "show", address);
+            assertTrue(entry.contains("02:00:00:00:00:0" + node), entry);
+        });
+    }
+
+    private static void awaitServedBy(String address, int node) throws InterruptedException {
+        String url = "http://" + (address.contains(":") ? "[" + address + "]" : address);
+        await(
+                "server" + node + " serves " + address,
+                () -> assertEquals(
+                        "server" + node + "\n",
+                        MaglevLab.run("client", "curl", "-sS", "--noproxy", "*", "-m", "5", url)));
+    }
+
+    private static void awaitNoPlainAddress(int node) throws InterruptedException {
+        await("server" + node + " has no plain address", () -> {
+            String addresses = MaglevLab.run("server" + node, "ip", "address");
+            assertFalse(PLAIN.stream().anyMatch(addresses::contains), addresses);
+        });
+    }
+
+    @Test
+    @Order(1)
+    void plainAddressesFollowApplicationAndCheckAndAreRestored() throws Exception {
+        set("floating.plain.addr", String.join(" ", PLAIN));
+        set("floating.plain.priority.1", "200");
+        set("floating.plain.preempt", "yes");
+        set("floating.plain.application", "clock");
+        awaitOwner("plain", 1);
+        for (String address : PLAIN) {
+            awaitServedBy(address, 1);
+        }
+        MaglevLab.run("server1", "ip", "address", "flush", "dev", "eth0", "to", PLAIN.get(0));
+        awaitServedBy(PLAIN.get(0), 1);
+
+        lab.node(1).shell("carousel:sam stop clock");
+        awaitStatus(1, "floating plain: The application clock is stopped");
+        awaitOwner("plain", 2);
+        awaitNoPlainAddress(1);
+        for (String address : PLAIN) {
+            awaitAnnouncement(address, 2);
+            awaitServedBy(address, 2);
+        }
+        lab.node(1).shell("carousel:sam start clock");
+        awaitOwner("plain", 1);
+
+        MaglevLab.run("server2", "ip", "address", "add", "198.51.100.1", "dev", "lo");
+        set("floating.plain.check_addr", "198.51.100.1");
+        set("floating.plain.check", "web");
+        awaitStatus(1, "floating plain: The check web fails on this node");
+        awaitServedBy(PLAIN.get(0), 2);
+        set("floating.plain.check", "none");
+        awaitOwner("plain", 1);
+    }
+
+    @Test
+    @Order(2)
+    void reportsBadAddressesAndServesTheOthers() throws Exception {
+        MaglevLab.run("client", "ip", "address", "add", "192.0.2.30/32", "dev", "eth0");
+        set("floating.mixed.addr", "192.0.2.30 2001:db8::3 203.0.113.1 192.0.2.31");
+        awaitStatus(1, "192.0.2.30: Another host \\(02:00:00:00:00:03 on eth0\\) already answers .* Remove");
+        awaitStatus(1, "2001:db8::3: Another host \\(02:00:00:00:00:03 on eth0\\)");
+        awaitStatus(1, "203.0.113.1: The address is outside every subnet of this host. Choose");
+        awaitStatus(1, "mixed .* node \\d");
+        int owner = owner(1, "mixed");
+        awaitServedBy("192.0.2.31", owner);
+        assertFalse(MaglevLab.run("server" + owner, "ip", "address").contains("192.0.2.30"));
+
+        MaglevLab.run("client", "ip", "address", "delete", "192.0.2.30/32", "dev", "eth0");
+        await(
+                "the address is served once it is free",
+                () -> MaglevLab.run("client", "curl", "-sS", "--noproxy", "*", "-m", "5", "http://192.0.2.30"));
+
+        set("floating.mixed.interface", "eth7");
+        awaitStatus(1, "192.0.2.31: This host has no interface eth7. Correct maglev.floating.mixed.interface");
+        awaitStatus(1, "mixed .* none +100 +blocked");
+        awaitServedBy(PLAIN.get(0), 1);
+    }
+
+    @Test
+    @Order(3)
+    void balancedIpv6AddressMovesWithItsDownloads() throws Exception {
+        for (String host : List.of("server1", "server2")) {
+            MaglevLab.run(host, "sysctl", "-w", "net.ipv6.conf.all.forwarding=1");
+        }
+        set("pool.six.backends", "2001:db8::1 2001:db8::2");
+        set("pool.six.encap", "direct");
+        set("vip.six.addr", WEB6);
+        set("floating.six.priority.2", "0");
+        awaitOwner("six", 1);
+        try (Downloads downloads = new Downloads(WEB6)) {
+            downloads.assertContinue();
+            set("floating.six.preempt", "yes");
+            set("floating.six.priority.2", "200");
+            awaitAnnouncement(WEB6, 2);
+            downloads.assertComplete();
+        }
+    }
+
+    @Test
+    @Order(4)
+    void downloadsContinueThroughCleanStopAndKillOfOwner() throws Exception {
+        // The state of the backends must not depend on the load of the test machine.
+        set("check.web.timeout_ms", "20000");
+        awaitBothReady();
+        int first = owner(1, "web");
+        int second = 3 - first;
+        try (Downloads downloads = new Downloads(WEB)) {
+            downloads.assertContinue();
+            assertEquals(0, lab.node(first).stop());
+            awaitAnnouncement(WEB, second);
+            downloads.assertContinue();
+            assertTrue(lab.node(second).log().contains("(this node) owns the floating address web."));
+
+            lab.node(first).restart();
+            awaitBothReady();
+            assertEquals(second, owner(first, "web"), "without preemption, the address stays");
+            downloads.assertContinue();
+            await("the owner has a standby route", () -> {
+                String routes = MaglevLab.run("server" + second, "ip", "route", "show", "table", "all");
+                assertTrue(routes.contains(WEB + " via 192.0.2." + first), routes);
+            });
+            set("floating.plain.priority." + second, "255");
+            awaitServedBy(PLAIN.get(0), second);
+
+            lab.node(second).kill();
+            downloads.assertContinue();
+            awaitAnnouncement(WEB, first);
+            MaglevLab.run("client", "ip", "neighbour", "flush", "all");
+            downloads.assertComplete();
+        }
+        awaitNoPlainAddress(second);
+        awaitServedBy(PLAIN.get(0), first);
+    }
+}
