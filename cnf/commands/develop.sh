@@ -132,6 +132,9 @@ Runs a benchmark on this machine, and compares with the other product if it is i
   ipc         a libcpg client of Carousel and of Corosync: message rate, call rate, latency (--nodes 1 or 3)
   embedded    CPU time and latency of an embedded node at everyday rates, compared with JGroups
   jgroups     three embedded nodes compared with JGroups: time to the first message, throughput, latency, memory
+  coordination
+              durable writes, lock hand-over and the loss of the leader, compared with jgroups-raft and etcd
+  recovery    the time and memory with which a node joins a large map, or restarts from its data directory
   knet        Carousel's knet compared with libknet: messages per second, CPU time per message
   maglev      the kernel load balancer compared with nftables and HAProxy: CPU time per packet and per connection
   sam         the recovery time of a killed application compared with libsam, and the cost of supervision
@@ -147,7 +150,7 @@ bench() {
     [ $# -eq 0 ] || shift
     case $kind in
         cluster | console | faults | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
-        busy | cpu | embedded | flood | scale | start | stats | throughput)
+        busy | coordination | cpu | embedded | flood | recovery | scale | start | stats | throughput)
             exec "$root/itests/benchmarks/run-scenario" "$kind" "$@"
             ;;
         ipc) exec "$root/itests/benchmarks/run-cluster" ipc "$@" ;;

@@ -27,6 +27,11 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>${netty.platform}</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId></dependency>
+    <dependency>
+      <groupId>org.jgroups</groupId><artifactId>jgroups-raft</artifactId><version>1.1.4.Final</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
     <!-- run-jgroups takes it from the merged jar of the samples, as a program has it -->
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.embedded</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
@@ -52,6 +57,16 @@
         <executions><execution>
           <id>class-path</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
           <configuration><includeScope>runtime</includeScope><outputDirectory>${project.build.directory}/lib</outputDirectory></configuration>
+        </execution><execution>
+          <!-- jgroups-raft runs on the release of JGroups that it was built for. -->
+          <id>jgroups-raft</id><phase>package</phase><goals><goal>copy</goal></goals>
+          <configuration>
+            <artifactItems>
+              <artifactItem><groupId>org.jgroups</groupId><artifactId>jgroups-raft</artifactId></artifactItem>
+              <artifactItem><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId><version>5.4.11.Final</version></artifactItem>
+            </artifactItems>
+            <outputDirectory>${project.build.directory}/raft</outputDirectory>
+          </configuration>
         </execution></executions>
       </plugin>
     </plugins>

@@ -17,7 +17,14 @@ from harness.table import Table
 
 T = TypeVar("T")
 
-DEBIAN_PACKAGES = {"ip": "iproute2", "nsenter": "util-linux", "cc": "gcc", "corosync": "corosync", "mvn": "maven"}
+DEBIAN_PACKAGES = {
+    "cc": "gcc",
+    "corosync": "corosync",
+    "etcd": "etcd-server",
+    "ip": "iproute2",
+    "mvn": "maven",
+    "nsenter": "util-linux",
+}
 
 
 def require(*programs: str) -> None:
