@@ -137,6 +137,7 @@ Runs a benchmark on this machine, and compares with the other product if it is i
   recovery    the time and memory with which a node joins a large map, or restarts from its data directory
   knet        Carousel's knet compared with libknet: messages per second, CPU time per message
   maglev      the kernel load balancer compared with nftables and HAProxy: CPU time per packet and per connection
+  failover    the outage and the lost connections when the owner of a floating address fails, compared with keepalived
   sam         the recovery time of a killed application compared with libsam, and the cost of supervision
   satellites  three nodes with 1,000 satellites: deliveries, latency, failure of a parent, memory
   console     the CPU time and latency that ten open console pages add to a node
@@ -150,7 +151,7 @@ bench() {
     [ $# -eq 0 ] || shift
     case $kind in
         cluster | console | faults | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
-        busy | coordination | cpu | embedded | flood | recovery | scale | start | stats | throughput)
+        busy | coordination | cpu | embedded | failover | flood | recovery | scale | start | stats | throughput)
             exec "$root/itests/benchmarks/run-scenario" "$kind" "$@"
             ;;
         ipc) exec "$root/itests/benchmarks/run-cluster" ipc "$@" ;;

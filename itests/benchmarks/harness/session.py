@@ -17,20 +17,13 @@ from harness.table import Table
 
 T = TypeVar("T")
 
-DEBIAN_PACKAGES = {
-    "cc": "gcc",
-    "corosync": "corosync",
-    "etcd": "etcd-server",
-    "ip": "iproute2",
-    "mvn": "maven",
-    "nsenter": "util-linux",
-}
+DEBIAN_PACKAGES = {"ip": "iproute2", "nsenter": "util-linux", "cc": "gcc", "mvn": "maven", "etcd": "etcd-server"}
 
 
 def require(*programs: str) -> None:
     for program in programs:
         if not shutil.which(program):
-            raise Failure(f"{program} is not installed (Debian package {DEBIAN_PACKAGES[program]})")
+            raise Failure(f"{program} is not installed (Debian package {DEBIAN_PACKAGES.get(program, program)})")
 
 
 class Session:
