@@ -92,13 +92,11 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
                     IntConsumer exit,
             @Reference(target = "(carousel.time=own)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
                     LongSupplier loadAwareNanos) {
-        this(Epoll.isAvailable(), exit, loadAwareNanos == null ? System::nanoTime : loadAwareNanos);
+        this(epollProblem() == null, exit, loadAwareNanos == null ? System::nanoTime : loadAwareNanos);
         if (epoll) {
             LOGGER.info("The event loop runs on epoll.");
         } else {
-            LOGGER.info(
-                    "The event loop runs on NIO, because epoll is unavailable: {}",
-                    reason(Epoll.unavailabilityCause()));
+            LOGGER.info("The event loop runs on NIO, because epoll is unavailable: {}", epollProblem());
         }
     }
 
@@ -218,6 +216,15 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         Thread thread = new FastThreadLocalThread(loop, THREAD_NAME);
         thread.setDaemon(true);
         return thread;
+    }
+
+    /** Returns why epoll is unavailable, or null if it is available. */
+    private static @Nullable String epollProblem() {
+        try {
+            return Epoll.isAvailable() ? null : reason(Epoll.unavailabilityCause());
+        } catch (LinkageError e) { // An application that embeds a node may exclude Netty's epoll classes.
+            return reason(e);
+        }
     }
 
     /** Describes the root cause, which Netty wraps several times. */

@@ -7,6 +7,7 @@ import carousel.loop.NettyEventLoop;
 import carousel.text.log.Futures;
 import carousel.transport.tcp.internal.RejectionLog.Cause;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
@@ -20,6 +21,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketChannelConfig;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -98,7 +100,7 @@ final class NettySockets implements Sockets {
             throw new IOException(reason(e), e);
         }
         try {
-            server.config().setOption(EpollChannelOption.IP_FREEBIND, true);
+            allowAbsentAddress(server);
             markHandshakes(server.config());
             server.pipeline().addLast(new AcceptHandler());
             complete(loop.netty().register(server));
@@ -232,7 +234,7 @@ final class NettySockets implements Sockets {
                                     .maxMessagesPerRead(MAX_READS_PER_WAKE_UP));
             config.setOption(ChannelOption.IP_TOS, typeOfService);
             config.setOption(SO_PRIORITY, PRIORITY_INTERACTIVE); // after IP_TOS, which overwrites the priority
-            config.setOption(EpollChannelOption.IP_FREEBIND, true);
+            allowAbsentAddress(channel);
         } catch (ChannelException e) {
             channel.unsafe().closeForcibly();
             throw e;
@@ -244,6 +246,13 @@ final class NettySockets implements Sockets {
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));
         Futures.ignore(loop.netty().register(channel));
+    }
+
+    /** Sets IP_FREEBIND. NIO lacks this option, and an application that uses NIO may exclude Netty's epoll classes. */
+    private static void allowAbsentAddress(Channel channel) {
+        if (channel instanceof UnixChannel) {
+            channel.config().setOption(EpollChannelOption.IP_FREEBIND, true);
+        }
     }
 
     @Override

@@ -6,9 +6,9 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.unix.UnixChannel;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,11 +68,11 @@ final class SocketOptions {
     static void apply(DatagramChannel channel, boolean ipv6, TransportSettings settings) {
         ChannelConfig config = channel.config();
         config.setWriteBufferWaterMark(new WriteBufferWaterMark(QUEUE_LIMIT_BYTES, QUEUE_LIMIT_BYTES));
-        setBuffer(config, ChannelOption.SO_RCVBUF, SO_RCVBUFFORCE, channel instanceof EpollDatagramChannel);
-        setBuffer(config, ChannelOption.SO_SNDBUF, SO_SNDBUFFORCE, channel instanceof EpollDatagramChannel);
+        setBuffer(config, ChannelOption.SO_RCVBUF, SO_RCVBUFFORCE, isEpoll(channel));
+        setBuffer(config, ChannelOption.SO_SNDBUF, SO_SNDBUFFORCE, isEpoll(channel));
         // Set this before the priority, because setting the type of service also changes the priority.
         config.setOption(ChannelOption.IP_TOS, typeOfService(settings));
-        if (channel instanceof EpollDatagramChannel) {
+        if (isEpoll(channel)) {
             config.setOption(EpollChannelOption.IP_FREEBIND, true);
             config.setOption(SO_PRIORITY, PRIORITY_INTERACTIVE);
             if (ipv6) {
@@ -85,6 +85,11 @@ final class SocketOptions {
         } else {
             dontFragment(config);
         }
+    }
+
+    /** Returns whether a channel uses epoll, without loading Netty's epoll classes, which an application may exclude. */
+    static boolean isEpoll(DatagramChannel channel) {
+        return channel instanceof UnixChannel;
     }
 
     /** Sets IP_DONTFRAGMENT if the JDK has it. It is looked up by name because it does not exist in JDK 17. */

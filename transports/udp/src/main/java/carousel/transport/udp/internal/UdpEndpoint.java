@@ -45,7 +45,7 @@ final class UdpEndpoint implements TransportEndpoint {
         this.ipv6 = ipv6;
         this.loop = loop;
         this.whenClosed = whenClosed;
-        boolean epoll = channel instanceof EpollDatagramChannel;
+        boolean epoll = SocketOptions.isEpoll(channel);
         ReceiveBuffer receiveBuffer = new ReceiveBuffer(channel.alloc(), epoll);
         channel.config().setRecvByteBufAllocator(receiveBuffer);
         if (epoll) {
@@ -53,7 +53,7 @@ final class UdpEndpoint implements TransportEndpoint {
         }
         boolean segmentation = epoll && EpollDatagramChannel.isSegmentedDatagramPacketSupported();
         reports = new LinkReports(loop, listener, new InterfaceMtu(loop, this::localAddress));
-        errorQueue = channel instanceof EpollDatagramChannel socket ? new ErrorQueue(socket, ipv6, reports) : null;
+        errorQueue = epoll ? new ErrorQueue((EpollDatagramChannel) channel, ipv6, reports) : null;
         sender = new DatagramSender(
                 channel, loop, reports, errorQueue == null ? PendingErrors.NONE : errorQueue, segmentation);
         receiver = new DatagramReceiver(listener, receiveBuffer, errorQueue);
