@@ -27,6 +27,15 @@ final class NettyPreload implements SynchronousBundleListener {
     private static final CompletableFuture<Void> DONE =
             CompletableFuture.runAsync(NettyPreload::load, task -> new Thread(task, "carousel-preload").start());
 
+    /**
+     * Checks Netty's version first, because a bundle would report a missing class only in the log.
+     *
+     * @throws IncompatibleNettyException if the application's Netty is too old
+     */
+    NettyPreload() {
+        NettyVersion.check(NettyPreload.class.getClassLoader());
+    }
+
     private static void load() {
         // Netty would initialise Java Flight Recorder for events that are disabled by default. That takes a fifth of a
         // node's startup time.
