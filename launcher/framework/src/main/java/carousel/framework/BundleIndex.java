@@ -83,7 +83,7 @@ public final class BundleIndex {
         try (InputStream in = classPath.getResourceAsStream(RESOURCE)) {
             if (in == null) {
                 throw new IOException(
-                        "The class path lacks " + RESOURCE + "; add the complete carousel.embedded jar to it");
+                        "The class path lacks " + RESOURCE + "; add the complete carousel.runtime jar to it");
             }
             manifest = new Manifest(in);
         }
@@ -162,7 +162,8 @@ public final class BundleIndex {
                 .map(JarEntry::getName)
                 .filter(name ->
                         name.endsWith(".class") && !name.startsWith("META-INF/") && !name.endsWith("-info.class"))
-                .filter(name -> !name.startsWith("carousel/text/")) // Many bundles embed this package.
+                // Several bundles embed these packages.
+                .filter(name -> !name.startsWith("carousel/text/") && !name.startsWith("carousel/compression/message/"))
                 .sorted()
                 .findFirst()
                 .orElseThrow(() -> new IOException(jar.getName() + " is a bundle without a class"));
