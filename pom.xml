@@ -69,6 +69,7 @@
     <module>samples/savings</module>
     <module>samples/transport-tcp</module>
     <module>samples/map</module>
+    <module>launcher/runtime</module>
     <module>launcher/embedded</module>
     <module>samples/java</module>
     <module>samples/spring-boot</module>
@@ -85,6 +86,7 @@
     <module>itests/support</module>
     <module>samples/cluster-test</module>
     <module>itests/snippets</module>
+    <module>itests/packaging</module>
     <module>itests/load</module>
     <module>itests/satellites</module>
     <module>itests/benchmarks</module>
@@ -218,7 +220,7 @@
         <plugin>
           <!-- where maven.javadoc.skip is false: of what users write programs for -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
-          <configuration><doclint>none</doclint><quiet>true</quiet><notimestamp>true</notimestamp><detectOfflineLinks>false</detectOfflineLinks><archive><addMavenDescriptor>false</addMavenDescriptor></archive></configuration>
+          <configuration><doclint>none</doclint><legacyMode>true</legacyMode><quiet>true</quiet><notimestamp>true</notimestamp><detectOfflineLinks>false</detectOfflineLinks><archive><addMavenDescriptor>false</addMavenDescriptor></archive></configuration>
           <executions><execution><id>javadoc</id><phase>verify</phase><goals><goal>jar</goal></goals></execution></executions>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>

@@ -37,6 +37,7 @@
       <dependency><groupId>carousel</groupId><artifactId>carousel.administration</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.native</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.recorder</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>carousel</groupId><artifactId>carousel.runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.satellite</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.service.cfg</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.service.cmap</artifactId><version>${project.version}</version></dependency>

@@ -10,44 +10,13 @@
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.blocks</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.framework</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- The exclusions remove older copies of the OSGi API. -->
-    <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.log</artifactId>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <!-- the bundles of a node -->
-    <dependency><groupId>carousel</groupId><artifactId>carousel.config</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.loop</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.knet</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.totem</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.engine</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.transport.udp</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.transport.tcp</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.crypto.jce</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.compression.zlib</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.service.cpg</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.service.quorum</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.service.cmap</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.service.cfg</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.scr</artifactId><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.configadmin</artifactId><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component</artifactId><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.function</artifactId><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.promise</artifactId><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <!-- used only if the application also depends on them -->
-    <dependency><groupId>carousel</groupId><artifactId>carousel.totemudp</artifactId><version>${project.version}</version><scope>runtime</scope><optional>true</optional></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.transport.sctp</artifactId><version>${project.version}</version><scope>runtime</scope><optional>true</optional></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.compression.zstd</artifactId><version>${project.version}</version><scope>runtime</scope><optional>true</optional></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.compression.lz4</artifactId><version>${project.version}</version><scope>runtime</scope><optional>true</optional></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.compression.lzo2</artifactId><version>${project.version}</version><scope>runtime</scope><optional>true</optional></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.compression.lzma</artifactId><version>${project.version}</version><scope>runtime</scope><optional>true</optional></dependency>
+    <!-- ClusterNode.install and ClusterNode.context return its types. -->
+    <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId><version>8.0.0</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.runtime</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <!-- Applications get it through carousel.runtime, outside their compile scope. -->
+    <dependency><groupId>carousel</groupId><artifactId>carousel.framework</artifactId><version>${project.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>org.apache.felix</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
@@ -56,23 +25,35 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The descriptor requires modules of the runtime scope, which the compiler plugin does not see. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
-        <executions><execution><id>index</id><phase>process-classes</phase><goals><goal>run</goal></goals>
+        <executions><execution><id>module</id><phase>prepare-package</phase><goals><goal>run</goal></goals>
           <configuration>
             <target>
-              <pathconvert property="bundles" refid="maven.runtime.classpath"/>
-              <java classname="carousel.framework.BundleIndex" classpathref="maven.runtime.classpath" failonerror="true">
-                <arg value="${project.build.outputDirectory}/META-INF/carousel-bundles.MF"/>
-                <arg value="${project.basedir}/../distributions/common/defaults/start-levels.properties"/>
-                <arg value="${bundles}"/>
-              </java>
+              <delete dir="${project.build.directory}/module"/>
+              <copy todir="${project.build.directory}/module"><fileset dir="${project.build.outputDirectory}"/></copy>
+              <pathconvert property="module.path">
+                <restrict>
+                  <union><path refid="maven.runtime.classpath"/><file file="${carousel:carousel.framework:jar}"/></union>
+                  <name name="**/*.jar" handledirsep="true"/>
+                </restrict>
+              </pathconvert>
+              <exec executable="${java.home}/bin/javac" failonerror="true">
+                <arg line="-J-XX:TieredStopAtLevel=1 -Xlint:-module --release ${maven.compiler.release} --module-version ${project.version}"/>
+                <arg value="--module-path"/><arg value="${module.path}"/>
+                <arg value="-d"/><arg value="${project.build.directory}/module"/>
+                <arg value="${project.basedir}/src/main/module/module-info.java"/>
+              </exec>
             </target>
           </configuration>
         </execution></executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-        <configuration><archive><addMavenDescriptor>false</addMavenDescriptor></archive></configuration>
+        <configuration>
+          <classesDirectory>${project.build.directory}/module</classesDirectory>
+          <archive><addMavenDescriptor>false</addMavenDescriptor></archive>
+        </configuration>
       </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
