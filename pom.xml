@@ -71,6 +71,7 @@
     <module>samples/map</module>
     <module>launcher/runtime</module>
     <module>launcher/embedded</module>
+    <module>launcher/shedlock</module>
     <module>samples/java</module>
     <module>samples/spring-boot</module>
     <module>launcher/karaf</module>

@@ -1,0 +1,137 @@
+package carousel.shedlock;
+
+import carousel.api.CorosyncException;
+import carousel.blocks.Coordinator;
+import carousel.blocks.DistributedMap;
+import carousel.blocks.OutcomeUnknownException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores ShedLock's locks in a replicated map. Thread-safe.
+ *
+ * <p>A lock stays taken until it is released or {@code lockAtMostFor} has passed, even if its member leaves the
+ * cluster: a member that is cut off may still be running the task. Each member compares the expiry time with its own
+ * clock, so the clocks must be synchronised.
+ *
+ * <p>All operations block, and throw {@link LockException} if the cluster does not confirm them, for example without a
+ * majority.
+ */
+public final class CarouselLockProvider implements ExtensibleLockProvider {
+    /** The default name of the map that holds the locks. */
+    public static final String DEFAULT_MAP_NAME = "shedlock";
+
+    private static final Logger LOG = LoggerFactory.getLogger(CarouselLockProvider.class);
+
+    private final DistributedMap<Lease> leases;
+
+    /** Creates a provider on the map {@value #DEFAULT_MAP_NAME}, usually of {@code ClusterNode.coordinator()}. */
+    public CarouselLockProvider(Coordinator coordinator) {
+        this(coordinator, DEFAULT_MAP_NAME);
+    }
+
+    /** Creates a provider whose locks are independent of those in other maps. The map must hold nothing else. */
+    public CarouselLockProvider(Coordinator coordinator, String mapName) {
+        leases = coordinator.map(mapName, Lease.CODEC);
+    }
+
+    @Override
+    public Optional<SimpleLock> lock(LockConfiguration configuration) {
+        String name = configuration.getName();
+        Lease lease =
+                new Lease(UUID.randomUUID(), configuration.getLockAtMostUntil().toEpochMilli());
+        try {
+            return acquire(name, lease) ? Optional.of(new HeldLock(configuration, lease.owner())) : Optional.empty();
+        } catch (OutcomeUnknownException e) {
+            abandon(name, lease);
+            throw failure("acquire", name, e);
+        } catch (CorosyncException e) {
+            throw failure("acquire", name, e);
+        }
+    }
+
+    private boolean acquire(String name, Lease lease) {
+        while (true) {
+            // Reading first spares the members a write to disk for each attempt that finds the lock taken.
+            Optional<Lease> current = leases.get(name);
+            if (current.isPresent() && !current.get().isExpiredAt(ClockProvider.now())) {
+                return false;
+            }
+            if (current.isEmpty()
+                    ? leases.putIfAbsent(name, lease).isEmpty()
+                    : leases.compareAndSet(name, current.get(), lease)) {
+                return true;
+            }
+        }
+    }
+
+    /** Tries to remove a lease that may have been stored although its task will not run. */
+    private void abandon(String name, Lease lease) {
+        var unused = leases.removeAsync(name, lease).exceptionally(failure -> {
+            LOG.warn("The lock {} may stay taken until it expires: {}", name, failure.getMessage());
+            return false;
+        });
+    }
+
+    private static LockException failure(String action, String name, CorosyncException cause) {
+        return new LockException("Cannot " + action + " the lock " + name + ": " + cause.getMessage(), cause);
+    }
+
+    private final class HeldLock extends AbstractSimpleLock {
+        private final UUID owner;
+
+        HeldLock(LockConfiguration configuration, UUID owner) {
+            super(configuration);
+            this.owner = owner;
+        }
+
+        @Override
+        protected void doUnlock() {
+            String name = lockConfiguration.getName();
+            Instant keepUntil = lockConfiguration.getLockAtLeastUntil();
+            try {
+                Optional<Lease> own = ownLease();
+                if (own.isEmpty()) {
+                    LOG.warn("The lock {} expired and was taken again before its task ended.", name);
+                } else if (keepUntil.isAfter(ClockProvider.now())) {
+                    leases.compareAndSet(name, own.get(), new Lease(owner, keepUntil.toEpochMilli()));
+                } else {
+                    leases.remove(name, own.get());
+                }
+            } catch (CorosyncException e) {
+                throw failure("release", name, e);
+            }
+        }
+
+        @Override
+        protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
+            String name = extended.getName();
+            Lease lease = new Lease(owner, extended.getLockAtMostUntil().toEpochMilli());
+            try {
+                Optional<Lease> own = ownLease();
+                return own.isPresent()
+                                && !own.get().isExpiredAt(ClockProvider.now())
+                                && leases.compareAndSet(name, own.get(), lease)
+                        ? Optional.of(new HeldLock(extended, owner))
+                        : Optional.empty();
+            } catch (CorosyncException e) {
+                throw failure("extend", name, e);
+            }
+        }
+
+        /** Reads the lease instead of remembering it, because an extension that failed may still have been applied. */
+        private Optional<Lease> ownLease() {
+            return leases.get(lockConfiguration.getName())
+                    .filter(lease -> lease.owner().equals(owner));
+        }
+    }
+}

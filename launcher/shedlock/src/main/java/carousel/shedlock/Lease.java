@@ -1,0 +1,39 @@
+package carousel.shedlock;
+
+import carousel.blocks.Codec;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.UUID;
+
+/**
+ * The stored state of one lock.
+ *
+ * @param owner identifies one acquisition, so that a task that overran its lease cannot change its successor's
+ * @param untilMillis the time at which the lock becomes free, in milliseconds since the epoch
+ */
+record Lease(UUID owner, long untilMillis) {
+    private static final int BYTES = 3 * Long.BYTES;
+
+    static final Codec<Lease> CODEC = Codec.of(Lease::encode, Lease::decode);
+
+    boolean isExpiredAt(Instant now) {
+        return untilMillis <= now.toEpochMilli();
+    }
+
+    private byte[] encode() {
+        return ByteBuffer.allocate(BYTES)
+                .putLong(owner.getMostSignificantBits())
+                .putLong(owner.getLeastSignificantBits())
+                .putLong(untilMillis)
+                .array();
+    }
+
+    private static Lease decode(byte[] bytes) {
+        if (bytes.length != BYTES) {
+            throw new IllegalArgumentException("An entry of ShedLock's map has " + bytes.length + " bytes, expected "
+                    + BYTES + ". Do not store other values in this map.");
+        }
+        ByteBuffer buffer = ByteBuffer.wrap(bytes);
+        return new Lease(new UUID(buffer.getLong(), buffer.getLong()), buffer.getLong());
+    }
+}
