@@ -72,6 +72,7 @@
     <module>launcher/runtime</module>
     <module>launcher/embedded</module>
     <module>launcher/shedlock</module>
+    <module>launcher/spring-boot</module>
     <module>samples/java</module>
     <module>samples/spring-boot</module>
     <module>launcher/karaf</module>
@@ -88,6 +89,8 @@
     <module>samples/cluster-test</module>
     <module>itests/snippets</module>
     <module>itests/packaging</module>
+    <module>itests/spring-boot/boot3</module>
+    <module>itests/spring-boot/boot4</module>
     <module>itests/load</module>
     <module>itests/satellites</module>
     <module>itests/benchmarks</module>

@@ -14,6 +14,7 @@
     <dependencies>
       <dependency><groupId>carousel</groupId><artifactId>carousel-sam-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel-shedlock</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>carousel</groupId><artifactId>carousel-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.blocks</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.compression.bzip2</artifactId><version>${project.version}</version></dependency>

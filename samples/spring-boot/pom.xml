@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- Runs a node as a Spring bean. Set the property cluster.members and run: java -jar target/greeter.jar -->
+  <!-- Runs a node through the Spring Boot starter. Set the property carousel.members and run: java -jar target/greeter.jar -->
   <parent><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId><version>4.2.0</version><relativePath/></parent>
   <groupId>carousel.sample</groupId>
   <artifactId>carousel.sample.boot</artifactId>
@@ -14,7 +14,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.embedded</artifactId><version>${carousel.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel-spring-boot-starter</artifactId><version>${carousel.version}</version></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter</artifactId></dependency>
   </dependencies>
 

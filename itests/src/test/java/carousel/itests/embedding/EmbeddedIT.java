@@ -84,7 +84,7 @@ class EmbeddedIT {
                         "-XX:TieredStopAtLevel=1",
                         "-jar",
                         System.getProperty("boot.jar"),
-                        "--cluster.members=127.42.0.1,127.42.0.2")
+                        "--carousel.members=127.42.0.1,127.42.0.2")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -6,15 +6,14 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
-import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
+import carousel.spring.CarouselProperties;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
@@ -24,24 +23,13 @@ import org.springframework.context.annotation.Bean;
 public class Greeter {
     private static final Logger LOG = LoggerFactory.getLogger(Greeter.class);
 
-    private final String[] members;
-
-    Greeter(@Value("${cluster.members}") String[] members) {
-        this.members = members;
-    }
-
     public static void main(String[] arguments) {
         SpringApplication.run(Greeter.class, arguments);
     }
 
-    /** Starts the node without a shutdown hook, because Spring closes it after the beans that depend on it. */
+    /** The starter provides the node, and closes it after the beans that depend on it. */
     @Bean
-    ClusterNode node() {
-        return Carousel.cluster("greetings").members(members).closeAtExit(false).start();
-    }
-
-    @Bean
-    CpgSession hall(ClusterNode node) {
+    CpgSession hall(ClusterNode node, CarouselProperties properties) {
         CompletableFuture<Void> allJoined = new CompletableFuture<>();
         CpgSession hall = node.cpg().join("hall", new GroupListener() {
             @Override
@@ -51,7 +39,7 @@ public class Greeter {
 
             @Override
             public void membershipChanged(GroupChange change) {
-                if (change.members().size() == members.length) {
+                if (change.members().size() == properties.members().size()) {
                     allJoined.complete(null);
                 }
             }

@@ -1,0 +1,102 @@
+package carousel.itest.boot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import carousel.embedded.ClusterNode;
+import carousel.spring.CarouselAutoConfiguration;
+import carousel.spring.CarouselProperties;
+import carousel.spring.NodeBuilderCustomizer;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+class ConfigurationTest {
+    private static final String ADDRESS = "127.62." + ProcessHandle.current().pid() % 250 + ".9";
+
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(CarouselAutoConfiguration.class))
+            .withPropertyValues("carousel.cluster-name=orders", "carousel.members=" + ADDRESS);
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            carousel.cluster-name=              | Set carousel.cluster-name or spring.application.name
+            carousel.members=                   | Set exactly one of carousel.members
+            carousel.discovery.service=orders   | Set exactly one of carousel.members
+            carousel.port=70000                 | carousel.port is invalid. The port is 70000
+            carousel.failure-timeout=1ms        | carousel.failure-timeout is invalid
+            carousel.operation-timeout=0s       | carousel.operation-timeout is invalid
+            carousel.voters=0                   | carousel.voters is invalid
+            carousel.data-directory=            | carousel.data-directory is invalid
+            carousel.transport=tls              | The transport TLS needs a key
+            carousel.shared-secret=             | carousel.shared-secret is invalid. The key has 0 bytes
+            carousel.shared-secret=hunter22     | carousel.shared-secret is invalid. The key has 6 bytes
+            carousel.shared-secret=hunter22!    | carousel.shared-secret is not in Base64
+            carousel.shared-secret-file=missing | carousel.shared-secret-file is invalid
+            carousel.settings.totem.key=hunter22 | Use carousel.shared-secret instead
+            """)
+    void errorNamesPropertyButNoSecret(String property, String message) {
+        runner.withPropertyValues(property).run(context -> {
+            assertThat(context).hasFailed();
+            StringWriter trace = new StringWriter();
+            context.getStartupFailure().printStackTrace(new PrintWriter(trace));
+            assertThat(trace.toString()).contains(message).doesNotContain("hunter22");
+        });
+    }
+
+    @Test
+    void discoveryTakesOrdinalFromPodName() {
+        runner.withPropertyValues(
+                        "carousel.members=",
+                        "carousel.discovery.service=orders",
+                        "carousel.discovery.initial-size=3",
+                        "carousel.local-address=laptop")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("\"laptop\" has no ordinal"));
+    }
+
+    @Test
+    void startsNothingWhenDisabled() {
+        runner.withPropertyValues("carousel.enabled=false")
+                .run(context ->
+                        assertThat(context).doesNotHaveBean(ClusterNode.class).doesNotHaveBean(LockProvider.class));
+    }
+
+    @Test
+    void applicationOverridesDefaults() {
+        LockProvider own = configuration -> Optional.empty();
+        runner.withPropertyValues("carousel.members=", "management.health.defaults.enabled=false")
+                .withBean(NodeBuilderCustomizer.class, () -> builder -> builder.member(5, ADDRESS))
+                .withBean(LockProvider.class, () -> own)
+                .run(context -> {
+                    assertThat(context.getBean(ClusterNode.class).id()).isEqualTo(5);
+                    assertThat(context.getBean(LockProvider.class)).isSameAs(own);
+                    assertThat(context).doesNotHaveBean("carouselHealthIndicator");
+                });
+    }
+
+    @Test
+    void metadataDescribesThePropertiesOfTheManual() throws Exception {
+        Path starter = Path.of(CarouselProperties.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        try (JarFile jar = new JarFile(starter.toFile())) {
+            byte[] metadata = jar.getInputStream(jar.getEntry("META-INF/spring-configuration-metadata.json"))
+                    .readAllBytes();
+            String properties = new String(metadata, UTF_8).split("\"properties\"", 2)[1];
+            Pattern described = Pattern.compile("\"name\": \"carousel\\.([^\"]+)\",[^}]*\"description\"");
+            assertThat(described.matcher(properties).results().map(property -> property.group(1)))
+                    .containsExactlyInAnyOrderElementsOf(Manual.names("Properties"));
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package carousel.spring;
+
+import carousel.embedded.ClusterNode;
+import carousel.embedded.NodeBuilder;
+import carousel.shedlock.CarouselLockProvider;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
+import java.util.Locale;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.LazyInitializationExcludeFilter;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
+
+/** Starts a {@link ClusterNode}, and connects it to Actuator, Micrometer and ShedLock if the application has them. */
+@AutoConfiguration
+@ConditionalOnProperty(name = "carousel.enabled", havingValue = "true", matchIfMissing = true)
+@EnableConfigurationProperties(CarouselProperties.class)
+@Import({Boot3Health.class, Boot4Health.class})
+public final class CarouselAutoConfiguration {
+    @Bean(destroyMethod = "close")
+    @ConditionalOnMissingBean
+    ClusterNode carouselNode(
+            CarouselProperties properties, Environment environment, ObjectProvider<NodeBuilderCustomizer> customizers) {
+        List<NodeBuilderCustomizer> ordered = customizers.orderedStream().toList();
+        NodeBuilder builder =
+                NodeBuilders.create(properties, environment.getProperty("spring.application.name"), !ordered.isEmpty());
+        ordered.forEach(customizer -> customizer.customize(builder));
+        return builder.start();
+    }
+
+    /** The other members need this node's vote even if no bean uses it, so it is exempt from lazy initialisation. */
+    @Bean
+    static LazyInitializationExcludeFilter carouselStartsEagerly() {
+        return LazyInitializationExcludeFilter.forBeanTypes(ClusterNode.class);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static final class Metrics {
+        @Bean
+        MeterBinder carouselMetrics(ClusterNode node) {
+            return new NodeMetrics(node);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({LockProvider.class, CarouselLockProvider.class})
+    static final class ShedLock {
+        @Bean
+        @ConditionalOnMissingBean(LockProvider.class)
+        CarouselLockProvider carouselLockProvider(ClusterNode node) {
+            return new CarouselLockProvider(node.coordinator());
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(SanitizingFunction.class)
+    static final class Secrets {
+        /** Hides the secret from the env and configprops endpoints, even if they are set to show values. */
+        @Bean
+        SanitizingFunction carouselSecretSanitizer() {
+            return data -> {
+                String key = data.getKey().toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+                return key.equals("carouselsharedsecret") ? data.withSanitizedValue() : data;
+            };
+        }
+    }
+}
