@@ -4,6 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -41,6 +42,20 @@ public interface CpgSession extends AutoCloseable {
      *     receives it
      */
     CompletableFuture<Void> multicast(ByteBuffer message);
+
+    /**
+     * Sends a message like {@link #multicast(ByteBuffer)}, but reports only a failure. A successful send does not use
+     * the common pool, so its memory is freed even while other code occupies that pool.
+     *
+     * @param message the payload between position and limit. It is not copied, so never modify it afterwards
+     * @param onFailure receives the exception, on the calling thread or a thread of the common pool
+     */
+    default void send(ByteBuffer message, Consumer<Throwable> onFailure) {
+        var unused = multicast(message).exceptionally(failure -> {
+            onFailure.accept(failure);
+            return null;
+        });
+    }
 
     /**
      * Sends a message to the observers of an {@link InternalGroup} instead of its participants. The sender appears with

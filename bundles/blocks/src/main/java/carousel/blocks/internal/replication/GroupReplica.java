@@ -281,12 +281,11 @@ public final class GroupReplica implements Replica {
 
         @Override
         public void multicast(ByteBuffer message) {
-            Futures.ignore(session.multicast(message).exceptionally(failure -> {
+            session.send(message, failure -> {
                 LOG.debug("Group {}: a message was not sent: {}", settings.group(), failure.toString());
                 // The delay keeps a full send queue from causing a busy loop.
                 environment.schedule(1000 / Engine.TICKS_PER_SECOND, () -> post(() -> engine.messageLost(true)));
-                return null;
-            }));
+            });
         }
     }
 

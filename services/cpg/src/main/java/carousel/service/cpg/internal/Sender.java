@@ -56,12 +56,14 @@ final class Sender {
      */
     int pump(ServiceContext ring, List<Session> sessions) {
         isWaitingForRing = !sendAll(ring, sessions);
-        List<Session.Pending> done = accepted;
-        if (!done.isEmpty()) {
+        int count = accepted.size();
+        accepted.removeIf(request -> !request.reportsSuccess);
+        if (!accepted.isEmpty()) {
+            List<Session.Pending> done = accepted;
             accepted = new ArrayList<>();
             service.complete(new SendCompletions(done, service::complete));
         }
-        return done.size();
+        return count;
     }
 
     boolean isWaitingForRing() {

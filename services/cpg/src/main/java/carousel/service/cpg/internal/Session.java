@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,9 @@ final class Session implements CpgSession {
         final ByteBuffer message;
         final boolean isForObservers;
         int sentBytes;
+
+        /** False if the sender waits only for a failure. Set before the message is queued. */
+        boolean reportsSuccess = true;
 
         Pending(ByteBuffer message, boolean isForObservers) {
             this.isForObservers = isForObservers;
@@ -225,6 +229,16 @@ final class Session implements CpgSession {
     @Override
     public CompletableFuture<Void> multicast(ByteBuffer message) {
         return enqueue(new Pending(message.slice(), false));
+    }
+
+    @Override
+    public void send(ByteBuffer message, Consumer<Throwable> onFailure) {
+        Pending request = new Pending(message.slice(), false);
+        request.reportsSuccess = false;
+        var unused = enqueue(request).exceptionally(failure -> {
+            onFailure.accept(failure);
+            return null;
+        });
     }
 
     @Override

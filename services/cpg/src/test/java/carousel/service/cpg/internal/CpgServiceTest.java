@@ -401,6 +401,32 @@ class CpgServiceTest {
     }
 
     @Test
+    void sendUsesExecutorOnlyForFailures() {
+        List<Runnable> tasks = new ArrayList<>();
+        List<Throwable> failures = new ArrayList<>();
+        FakeRing.Node three = ring.node(3, new CpgService(tasks::add, new Backlog(FakeRing.HEAP_BYTES)));
+        three.service.attach(three);
+        ring.form(three);
+        RecordingListener listener = new RecordingListener();
+        CpgSession a = three.join("g", listener);
+        ring.run();
+        tasks.clear();
+
+        a.send(text("sent"), failures::add);
+        ring.run();
+        assertTrue(listener.lines.contains("message 3 sent"), listener.lines.toString());
+        assertEquals(List.of(), tasks);
+
+        a.send(text("queued"), failures::add);
+        three.service.detach();
+        three.service.stop("It stopped.", () -> {});
+        List.copyOf(tasks).forEach(Runnable::run);
+        a.send(text("late"), failures::add);
+        assertEquals(2, failures.size());
+        failures.forEach(failure -> assertInstanceOf(CorosyncException.class, failure));
+    }
+
+    @Test
     void resultMayWaitForAnotherResult() throws Exception {
         FakeRing.Node three = ring.node(3, new CpgService(ForkJoinPool.commonPool(), new Backlog(FakeRing.HEAP_BYTES)));
         three.service.attach(three);
