@@ -83,15 +83,25 @@ class Injector:
             seconds = rng.uniform(MIN_STEP_SECONDS, MAX_STEP_SECONDS)
             await asyncio.sleep(seconds)
             # After a short step, the next fault should find the cluster still recovering.
-            if seconds > MAX_STEP_SECONDS / 2 and (majority := self._healthy_majority()):
-                await self._workload.await_writes(majority)
-                self._cluster.counts["majorities that had to write between faults"] += 1
+            if seconds > MAX_STEP_SECONDS / 2:
+                await self._await_effect()
         await until("the change of the members is complete", self._is_replaced)
         clients.cancel()
         await self._workload.await_recovery()
         self._cluster.log("recovered")
         self._replacement = None
         self._wiped.clear()
+
+    async def _await_effect(self) -> None:
+        """Waits for restarted JVMs, which a slow machine would otherwise keep out of the round, and for progress."""
+
+        async def have_started() -> bool:
+            return all(jvm.is_ready or jvm.is_paused for jvm in self._cluster.jvms.values())
+
+        await until("all JVMs have started", have_started)
+        if majority := self._healthy_majority():
+            await self._workload.await_writes(majority)
+            self._cluster.counts["majorities that had to write between faults"] += 1
 
     def _choose_victims(self, kinds: list[Kind]) -> list[Fault]:
         rng = self._rng

@@ -60,6 +60,8 @@ public final class ConsistencyMember {
                 .set("totem.quarantine_time", "200")
                 .set("system.sched_rr", "no")
                 .operationTimeout(Duration.ofSeconds(8))
+                // A node may be paused while it starts.
+                .timeout(Duration.ofMinutes(2))
                 .awaitMajority(false);
         for (String member : List.of(arguments).subList(1, arguments.length)) {
             String[] parts = member.split("=", -1);
@@ -160,7 +162,6 @@ public final class ConsistencyMember {
 
     private String status() {
         CoordinatorStatus status = node.coordinator().status();
-        return status.state() + " " + status.voters() + " " + status.reachableVoters() + " " + status.reason()
-                + " Ring: " + node.status().ring().members();
+        return status.state() + " " + status.voters() + " " + status.reachableVoters() + " " + status.reason();
     }
 }
