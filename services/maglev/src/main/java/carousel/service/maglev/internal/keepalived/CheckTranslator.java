@@ -189,10 +189,14 @@ final class CheckTranslator {
     private Optional<String> command(Statement block, String keyword) {
         Optional<Statement> setting = block.take(keyword);
         String command = setting.map(found -> arguments(found, " ").strip()).orElse("");
+        if (command.isEmpty()) {
+            result.note(block, "Not translated. Expected a line \"" + keyword + " COMMAND\" without a condition.");
+            return Optional.empty();
+        }
         boolean hasQuotedArgument = setting.stream()
                 .anyMatch(found -> found.words().size() > 2
                         && command.split(" ", -1).length >= found.words().size());
-        if (command.isEmpty() || hasQuotedArgument || QUOTING.matcher(command).find() || !Section.isWritable(command)) {
+        if (hasQuotedArgument || QUOTING.matcher(command).find() || !Section.isWritable(command)) {
             result.note(
                     setting.orElse(block),
                     "Not translated. Expected a command without quotes or braces in it. Move it into a script.");

@@ -23,7 +23,8 @@ public final class ImportProgram {
 
             Exit status: 0 success, 1 a file cannot be read or has nothing to translate, 2 usage error.""";
 
-    private static final String NOTIFY_REMEDY = "Use the key hook, or the cluster's notifications.";
+    private static final String NOTIFY_REMEDY =
+            "No program runs when the owner changes. Watch the log or \"carousel maglev --json\".";
     private static final String CHECK_REMEDY = "Use a check of type command.";
 
     /** Advice for keywords that Carousel has no key for. */
@@ -64,7 +65,8 @@ public final class ImportProgram {
                 throw new IOException("The output cannot be written.");
             }
             if (translation.maglev().keys("").isEmpty()) {
-                throw new IOException(arguments.get(0) + " has no vrrp_instance or virtual_server to translate.");
+                throw new IOException(
+                        arguments.get(0) + " has no vrrp_instance or virtual_server that can be translated.");
             }
             if (!translation.notes().isEmpty()) {
                 errors.println("carousel: review the comments at the beginning of the output.");

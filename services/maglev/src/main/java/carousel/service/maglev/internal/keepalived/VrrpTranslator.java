@@ -119,8 +119,11 @@ final class VrrpTranslator {
         List<Optional<Statement>> counterparts = instancesByNode.stream()
                 .map(ofNode -> Optional.ofNullable(ofNode.getOrDefault(first.word(1), ofNode.get(routerKey(first)))))
                 .toList();
-        // Without the key, each address gets the interface whose subnet contains it.
-        if (interfaces.size() == 1 && !interfaces.contains("")) {
+        if (interfaces.size() > 1) {
+            result.note(
+                    source,
+                    "The addresses are on several interfaces. Each gets the interface whose subnet contains it.");
+        } else if (!interfaces.contains("")) {
             if (interfaces.contains(interfaceOf(first))) {
                 counterparts.forEach(
                         other -> other.map(VrrpTranslator::interfaceOf).ifPresent(interfaces::add));
