@@ -139,7 +139,23 @@ class CarouselServers(TwoServers):
 
     name = "Carousel"
 
+    def __init__(self, directory: Path, stack: contextlib.ExitStack, uses_xdp: bool) -> None:
+        super().__init__(directory, stack)
+        self._uses_xdp = uses_xdp
+        self._node_prefix: list[object] = []
+
+    def _mount_bpf(self) -> None:
+        """Gives the nodes their own /sys/fs/bpf, so that their pinned programs end with the benchmark."""
+        script = "mount -t bpf bpf /sys/fs/bpf && echo mounted && exec cat"
+        command = ["unshare", "--mount", "sh", "-c", script]
+        holder = self._stack.enter_context(processes.spawn(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        if holder.stdout is None or not holder.stdout.readline():
+            raise Failure("cannot mount /sys/fs/bpf")
+        self._node_prefix = ["nsenter", "--target", holder.pid, "--mount"]
+
     def create(self) -> None:
+        if self._uses_xdp:
+            self._mount_bpf()
         built = builds.built_file(builds.ROOT, f"{builds.distribution_module('full')}/target/node")
         builds.install(built, self.directory.with_name("distribution"))
         super().create()
@@ -152,15 +168,20 @@ class CarouselServers(TwoServers):
             lines = page[page.index("    totem {") :].splitlines()
             text = "\n".join(itertools.takewhile(lambda line: not line or line.startswith("    "), lines))
             text = text.replace("totem {", f"totem {{\nkeyfile: {key}").replace("to_syslog", "to_stderr")
+            if self._uses_xdp:
+                text = text.replace("maglev {", "maglev {\ninterfaces: eth0\npersistent: yes")
             configuration.write_text(text + "\n")
         processes.run(self.command(server, "sysctl", "-w", "net.ipv4.ip_forward=1"))
         options = ["--state", self.directory / f"{server}/state", "--parent-pipe", "--node", f"server{server}"]
-        return [self.directory.with_name("distribution") / "bin/carousel-node", "-c", configuration, *options]
+        program = self.directory.with_name("distribution") / "bin/carousel-node"
+        return [*self._node_prefix, program, "-c", configuration, *options]
 
     def role(self, server: int) -> str:
         try:
             with contextlib.closing(Shell(self.directory / f"{server}/state")) as shell:
                 status = shell.ask("carousel:maglev --json")
         except (OSError, Failure):
+            return "starting"
+        if self._uses_xdp and "forwarding, persistent" not in status:
             return "starting"
         return status.partition('"role": "')[2].partition('"')[0] if status.count('"state": "up"') == 2 else "starting"

@@ -44,15 +44,17 @@ def cut_power(servers: TwoServers, owner: int) -> None:
     kill_all_processes(servers, owner)
 
 
-FAULTS: dict[str, Callable[[TwoServers, int], None]] = {
-    "Clean stop": stop,
-    "kill -9 of the main process": kill_main_process,
-    "kill -9 of all processes": kill_all_processes,
-    "Power loss": cut_power,
+FAULTS: dict[str, tuple[str, Callable[[TwoServers, int], None]]] = {
+    "stop": ("Clean stop", stop),
+    "kill": ("kill -9 of the main process", kill_main_process),
+    "kill-all": ("kill -9 of all processes", kill_all_processes),
+    "power": ("Power loss", cut_power),
 }
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--fault", choices=FAULTS, action="append", help="may be repeated (default: all)")
+    parser.add_argument("--xdp", action="store_true", help="gives Carousel a persistent XDP program")
     parser.add_argument(
         "--settle",
         type=options.seconds,
@@ -98,11 +100,12 @@ def run(session: Session, arguments: argparse.Namespace) -> None:
     names = [KeepalivedServers.name, CarouselServers.name]
     table = session.table(Table(names, [(names[1], names[0])], shows_value_ranges=True))
     stack = session.enter_context(contextlib.ExitStack())
-    systems = [KeepalivedServers(session.directory, stack), CarouselServers(session.directory, stack)]
+    systems = [KeepalivedServers(session.directory, stack), CarouselServers(session.directory, stack, arguments.xdp)]
     for servers in systems:
         servers.create()
     for servers in systems:
         servers.await_owner()
     for _ in session.rounds():
-        for (name, fault), servers in itertools.product(FAULTS.items(), systems):
+        for key, servers in itertools.product(arguments.fault or FAULTS, systems):
+            name, fault = FAULTS[key]
             table.add(servers.name, name, measure(servers, fault, arguments.settle))
