@@ -31,18 +31,40 @@ class OnDemandBundlesIT {
         return names;
     }
 
-    @Test
-    void reloadKeyAndCommandStartBundles(@TempDir Path directory) throws Exception {
-        SingleNodeCluster.configure(directory, "");
-        Path file = directory.resolve("corosync.conf");
-        NodeProcess node = new NodeProcess(
+    private static NodeProcess start(Path file) throws Exception {
+        return new NodeProcess(
                 Path.of(System.getProperty("full.dir")),
-                directory.resolve("home"),
+                file.resolveSibling("home"),
                 List.of(),
                 "--node",
                 "one",
                 "-c",
                 file.toString());
+    }
+
+    @Test
+    void defaultCipherStartsCryptoProviders(@TempDir Path directory) throws Exception {
+        SingleNodeCluster.configure(directory, "");
+        Path file = directory.resolve("corosync.conf");
+        Files.writeString(
+                file, Files.readString(file).replace("totem {", "totem {\nsecauth: on\nkey: " + "k".repeat(128)));
+        NodeProcess node = start(file);
+        try {
+            node.awaitMembers(TIMEOUT, 1);
+            Await.untilAsserted(
+                    "the provider starts",
+                    TIMEOUT,
+                    () -> assertFalse(resolved(node).contains("crypto.jce")));
+        } finally {
+            node.close();
+        }
+    }
+
+    @Test
+    void reloadKeyAndCommandStartBundles(@TempDir Path directory) throws Exception {
+        SingleNodeCluster.configure(directory, "");
+        Path file = directory.resolve("corosync.conf");
+        NodeProcess node = start(file);
         try {
             node.awaitMembers(TIMEOUT, 1);
             Set<String> expected = new TreeSet<>(List.of(

@@ -7,6 +7,7 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoProvider;
+import carousel.api.crypto.CryptoSettings;
 import carousel.api.knet.KnetFactory;
 import carousel.api.os.HostNames;
 import carousel.api.transport.TransportProvider;
@@ -299,7 +300,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
             problems.plain(e.text());
         }
         names.keepTrackedNames(running);
-        startProviders(keys);
+        startProviders(keys, running.knet().crypto());
         ClusterConfiguration next = new ConfigurationCheck(
                         keys,
                         host,
@@ -334,15 +335,20 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
 
     private ParsedFile parse(Path file) {
         ParsedFile parsed = FileParser.parse(file, host, authkey);
-        startProviders(parsed.keys());
+        startProviders(parsed.keys(), parsed.crypto());
         return parsed;
     }
 
-    /** Starts the providers that these keys select, so that the checks find them. Do not call it on the event loop. */
-    private void startProviders(ConfigurationKeys keys) {
+    /**
+     * Starts the providers that these keys select, so that the checks find them. Do not call it on the event loop.
+     *
+     * @param crypto the effective settings, because encryption can be on although no key names a cipher or hash
+     */
+    private void startProviders(ConfigurationKeys keys, @Nullable CryptoSettings crypto) {
         Consumer<String> launcher = demand;
         if (launcher != null) {
-            launcher.accept(String.join(" ", keys.withPrefix("totem.").values()));
+            String values = String.join(" ", keys.withPrefix("totem.").values());
+            launcher.accept(crypto == null ? values : values + " " + crypto.hash());
         }
     }
 }
