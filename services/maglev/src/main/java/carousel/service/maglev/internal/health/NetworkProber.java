@@ -101,8 +101,9 @@ public final class NetworkProber implements Prober, AutoCloseable {
                 paths) {
             while (!closed) {
                 selector.select(millisToWait());
-                for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-                    runTask(task);
+                // Later tasks wait for the next round, so that a stream of packets cannot delay the timeouts.
+                for (int count = tasks.size(); count > 0; count--) {
+                    runTask(tasks.remove());
                 }
                 for (SelectionKey key : selector.selectedKeys()) {
                     if (key.isValid() && key.attachment() instanceof SocketAttempt attempt) {

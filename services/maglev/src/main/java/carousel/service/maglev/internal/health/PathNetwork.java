@@ -175,7 +175,7 @@ final class PathNetwork implements AutoCloseable {
             PathAttempt attempt =
                     attempts.get(new Endpoint(packet.destination(), packet.source(), packet.protocol(), port));
             if (attempt != null) {
-                thread.execute(() -> attempt.run(() -> attempt.receive(message)));
+                attempt.enqueue(thread, () -> attempt.receive(message));
             }
         } else if (message.getShort(0) == (isV6 ? PORT_UNREACHABLE_V6 : PORT_UNREACHABLE_V4)) {
             PathPackets.parse(ByteBuffer.wrap(PathAttempt.from(message, PathPackets.ICMP_BYTES)))
@@ -189,7 +189,7 @@ final class PathNetwork implements AutoCloseable {
         PathAttempt attempt =
                 attempts.get(new Endpoint(quoted.source(), quoted.destination(), quoted.protocol(), port));
         if (attempt != null) {
-            thread.execute(() -> attempt.run(() -> attempt.conversation.conclude(CheckResult.REFUSED)));
+            attempt.enqueue(thread, () -> attempt.conversation.conclude(CheckResult.REFUSED));
         }
     }
 

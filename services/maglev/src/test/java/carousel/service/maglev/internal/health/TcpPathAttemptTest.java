@@ -57,6 +57,18 @@ class TcpPathAttemptTest {
     }
 
     @Test
+    void limitsQueuedPackets() {
+        List<Runnable> queue = new ArrayList<>();
+        for (int i = 0; i < 2 * PathAttempt.MAX_QUEUED_PACKETS; i++) {
+            attempt.enqueue(queue::add, () -> sent.add("handled"));
+        }
+        assertEquals(PathAttempt.MAX_QUEUED_PACKETS, queue.size());
+        queue.remove(0).run();
+        attempt.enqueue(Runnable::run, () -> sent.add("accepted again"));
+        assertEquals(List.of("handled", "accepted again"), sent);
+    }
+
+    @Test
     void retransmitsUntilAcknowledged() {
         attempt.run(attempt::start);
         attempt.run(attempt::retransmit);
