@@ -51,6 +51,9 @@ public final class Coordinator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
     private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
+    /** Replaces longer timeouts, whose deadlines could overflow. */
+    private static final Duration MAX_OPERATION_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
+
     // These prefixes keep the names of different kinds of objects apart. They are part of the stored state.
     private static final String LOCK_PREFIX = "l";
     private static final String ELECTION_PREFIX = "e";
@@ -142,7 +145,7 @@ public final class Coordinator implements AutoCloseable {
             if (timeout.compareTo(Duration.ofMillis(1)) < 0) {
                 throw new IllegalArgumentException("The operation timeout is " + timeout + ", expected 1 ms or more.");
             }
-            operationTimeout = timeout;
+            operationTimeout = timeout.compareTo(MAX_OPERATION_TIMEOUT) > 0 ? MAX_OPERATION_TIMEOUT : timeout;
             return this;
         }
 
@@ -305,6 +308,7 @@ public final class Coordinator implements AutoCloseable {
         objects.locks().unavailable(); // The holders must know before the next ones can get their locks.
         objects.availability().set(false);
         objects.replica().close();
+        objects.endLockRequests(); // A stalled disk can keep the replica from closing.
         return objects.replica().closed();
     }
 }

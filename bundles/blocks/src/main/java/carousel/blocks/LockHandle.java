@@ -36,6 +36,8 @@ public final class LockHandle implements AutoCloseable {
      * Returns a future that completes when the lock is lost: this member cannot reach a majority, or has left its
      * group. It is cancelled when the lock is released. It completes on a thread of the library, not on the callback
      * executor, so a holder that blocks the executor still learns of the loss.
+     *
+     * <p>Each call returns a new future, which is kept until the lock ends. In a loop, call {@link #isHeld} instead.
      */
     public CompletableFuture<Void> lost() {
         return callbacks.toOwn(request.loss);

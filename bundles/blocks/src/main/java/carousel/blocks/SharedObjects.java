@@ -61,11 +61,13 @@ final class SharedObjects {
         availability = new AvailabilityEvents(callbacks);
         locks = new LockRequests(new Queues(), callbacks, 0); // The incarnation makes the tickets of a process unique.
         replica = opener.apply(machine);
-        Futures.whenDone(replica.closed(), LOG, "Ending the lock requests", (closed, failure) -> {
-            ReplicaStatus last = replica.status();
-            locks.terminate(
-                    new NotAppliedException(Failures.status(last.state(), CorosyncStatus.LIBRARY), last.reason()));
-        });
+        Futures.whenDone(replica.closed(), LOG, "Ending the lock requests", (closed, failure) -> endLockRequests());
+    }
+
+    /** Fails all lock requests with the reason why the replica has left its group. */
+    void endLockRequests() {
+        ReplicaStatus last = replica.status();
+        locks.terminate(new NotAppliedException(Failures.status(last.state(), CorosyncStatus.LIBRARY), last.reason()));
     }
 
     Replica replica() {

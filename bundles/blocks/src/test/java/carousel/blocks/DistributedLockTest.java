@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.CorosyncStatus;
 import carousel.text.log.Futures;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -102,6 +103,29 @@ class DistributedLockTest {
         cluster.failure(NotAppliedException.class, lock(1).acquireAsync());
         cluster.await(held.releaseAsync());
         assertTrue(cluster.await(lock(2).tryAcquireAsync()).isPresent());
+    }
+
+    @Test
+    void closeEndsRequestsWhileTheDiskIsStalled() {
+        SimulatedThreads.SimulatedProcess process = cluster.group.threads().newProcess(256 << 20);
+        Coordinator member = Coordinator.builder(cluster.group.cpg(4))
+                .open(new SimulatedDisk().newStore(), process, SimulatedCallbacks.of(cluster.group));
+        cluster.await(lock(1).acquireAsync());
+        CompletableFuture<LockHandle> waiting = member.lock("invoices").acquireAsync();
+        cluster.settle();
+        process.block("disk");
+        CompletableFuture<Void> closed = member.leave();
+        assertEquals(
+                CorosyncStatus.BAD_HANDLE,
+                cluster.failure(NotAppliedException.class, waiting).status());
+        assertFalse(closed.isDone());
+    }
+
+    @Test
+    void operationTimeoutMayBeEndless() {
+        Coordinator member =
+                cluster.open(4, builder -> builder.operationTimeout(ChronoUnit.FOREVER.getDuration()), null);
+        assertTrue(cluster.await(member.lock("invoices").tryAcquireAsync()).isPresent());
     }
 
     @Test

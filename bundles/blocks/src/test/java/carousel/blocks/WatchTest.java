@@ -1,6 +1,7 @@
 package carousel.blocks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.blocks.internal.callbacks.Callbacks;
@@ -13,6 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -83,6 +86,19 @@ class WatchTest {
             map.entries().forEach(entry -> expected.put(entry.getKey(), entry.getValue()));
             assertEquals(expected, copy);
         }
+    }
+
+    @Test
+    void futureCompletesAlthoughTheExecutorFails() {
+        Executor broken = task -> {
+            throw new IllegalStateException("This executor fails on purpose.");
+        };
+        CompletableFuture<String> source = new CompletableFuture<>();
+        CompletableFuture<String> result =
+                new Callbacks(tasks::add, broken, (delay, task) -> () -> {}).toApplication(source);
+        source.complete("done");
+        assertThrows(IllegalStateException.class, this::runTasks, "the library's thread logs the failure");
+        assertEquals("done", result.getNow("pending"));
     }
 
     @Test

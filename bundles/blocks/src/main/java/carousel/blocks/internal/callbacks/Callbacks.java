@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,10 +90,19 @@ public final class Callbacks {
         }
         // The application's executor may block or run the task on its caller, so the caller is one of the own threads.
         own.execute(() -> {
+            AtomicBoolean hasStarted = new AtomicBoolean();
+            Runnable once = () -> {
+                if (hasStarted.compareAndSet(false, true)) {
+                    task.run();
+                }
+            };
             try {
-                target.execute(task);
+                target.execute(once);
             } catch (RejectedExecutionException e) { // The executor is full or shut down. Futures must still complete.
-                task.run();
+                once.run();
+            } catch (RuntimeException | Error e) { // For example, the executor could not start a thread.
+                once.run();
+                throw e;
             }
         });
     }
