@@ -27,6 +27,9 @@ import java.util.Map;
  * DatagramIntake} handles incoming datagrams, and {@link RingStates} implements the state transitions.
  */
 public final class RingMember implements Totem {
+    /** Keeps a stop within the 15 seconds that the launchers allow, even if the token is lost and its timeout is long. */
+    private static final long MAX_LEAVE_MILLIS = 10_000;
+
     private final RingContext context;
     private final SendQueues sendQueues;
     private final RingStates states;
@@ -244,7 +247,7 @@ public final class RingMember implements Totem {
         if (!context.running || !states.is(RingState.OPERATIONAL) || isDone) {
             finishLeaving();
         } else {
-            context.start(leaveTimer, context.settings.tokenMillis());
+            context.start(leaveTimer, Math.min(context.settings.tokenMillis(), MAX_LEAVE_MILLIS));
             tokenPassing.requestToken();
         }
     }

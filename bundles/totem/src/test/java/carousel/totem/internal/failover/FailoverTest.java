@@ -13,11 +13,13 @@ import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.Totem;
+import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.wire.Join;
 import carousel.totem.internal.wire.MergeDetect;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -209,6 +211,24 @@ class FailoverTest {
 
         assertBetween(
                 3000, 3500, cluster.millisUntil(() -> !cluster.node(1).rings.isEmpty()));
+    }
+
+    @Test
+    void leavesWithinTenSecondsWhileALongTokenTimeoutRuns() {
+        TestCluster cluster = new TestCluster(2, 1, 2);
+        Totem totem = cluster.node(1).totem;
+        totem.update(TotemSettings.defaults(1, 60_000));
+        cluster.node(2).totem.update(TotemSettings.defaults(2, 60_000));
+        cluster.runMillis(5000);
+        cluster.node(2).isCut = true;
+        send(cluster, 1); // If this node holds the token, it sends this message and then loses the token.
+        cluster.runMillis(1000);
+        send(cluster, 1);
+        AtomicBoolean hasLeft = new AtomicBoolean();
+
+        totem.leave(() -> hasLeft.set(true));
+
+        assertBetween(9900, 10_100, cluster.millisUntil(hasLeft::get));
     }
 
     @Test
