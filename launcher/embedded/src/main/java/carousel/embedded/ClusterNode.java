@@ -232,8 +232,7 @@ public final class ClusterNode implements AutoCloseable {
 
     /**
      * Removes a node, which need not be running, from the voters and from the ring. Blocks and fails like {@link
-     * #addMember}. If the other nodes are a majority, stop the node first: the ring treats the removal of a running
-     * node as a failure, and pauses for the {@linkplain NodeBuilder#failureTimeout failure timeout}.
+     * #addMember}. A node that is still running loses its locks, and stays alone until it is closed or added again.
      */
     public void removeMember(int id) {
         changes().remove(id);
@@ -380,7 +379,8 @@ public final class ClusterNode implements AutoCloseable {
 
     /**
      * Leaves the cluster cleanly and blocks until the node has stopped. This ends the node's locks and sessions, notifies the
-     * other nodes and releases its resources. Further calls do nothing.
+     * other nodes and releases its resources. It also does so on a thread whose interrupt status is set, and keeps
+     * that status. Further calls do nothing.
      *
      * @throws IllegalStateException if the node does not stop within 15 seconds
      */
@@ -395,6 +395,8 @@ public final class ClusterNode implements AutoCloseable {
         } catch (IllegalStateException e) {
             // The JVM is already shutting down.
         }
+        // An application often closes its node because it was interrupted. The port and directory must still be freed.
+        boolean wasInterrupted = Thread.interrupted();
         try {
             Coordinator opened = coordinator;
             if (opened != null) {
@@ -405,6 +407,9 @@ public final class ClusterNode implements AutoCloseable {
             throw interrupted(e);
         } finally {
             home.close();
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -136,7 +136,7 @@ final class RingMembers implements AutoCloseable {
         agreement = started;
         running.session.complete(
                 cpg.join(JoinRequest.of(GROUP).withExecutor(this::onWorker).withCurrentRing(), new Listener(started)));
-        var unused = worker.scheduleWithFixedDelay(() -> tick(started), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = worker.scheduleWithFixedDelay(() -> tick(started, running), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the ids of the builder's list. With discovery, a pod beyond the initial size is not among them. */
@@ -247,9 +247,10 @@ final class RingMembers implements AutoCloseable {
         }
     }
 
-    private void tick(ListAgreement running) {
+    private void tick(ListAgreement running, Running node) {
         try {
             running.advance();
+            node.leaveIfRemoved(); // The node may have rejoined before the members dropped their links to it.
             if (hasMajority(list, running.ring())) {
                 rejection = null;
             }
@@ -297,6 +298,11 @@ final class RingMembers implements AutoCloseable {
         /** The group's first callback can run before {@link Cpg#join} has returned. */
         private final CompletableFuture<CpgSession> session = new CompletableFuture<>();
 
+        private MemberList applied = list;
+
+        /** Whether this node was removed while it ran. A new node that waits to be added is not listed either. */
+        private boolean wasRemoved;
+
         Running(Node node) {
             this.node = node;
         }
@@ -333,6 +339,12 @@ final class RingMembers implements AutoCloseable {
             try {
                 node.reloadLocally().get(RELOAD_TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 LOG.info("The members are now {}", stored);
+                applied.addresses().keySet().stream()
+                        .filter(id -> !stored.addresses().containsKey(id))
+                        .forEach(this::exclude);
+                wasRemoved = !stored.contains(self) && (wasRemoved || applied.contains(self));
+                applied = stored;
+                leaveIfRemoved();
                 return true;
             } catch (ExecutionException | TimeoutException e) {
                 warn("the reload", "Cannot apply the members " + stored + ": " + e.getMessage() + ". Trying again.");
@@ -340,6 +352,20 @@ final class RingMembers implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
             return false;
+        }
+
+        /** Ends a removed node's part in the ring, so that it reports the loss of its locks without delay. */
+        void leaveIfRemoved() {
+            if (wasRemoved && !list.contains(self)) {
+                list.addresses().keySet().forEach(this::exclude);
+            }
+        }
+
+        private void exclude(int id) {
+            var unused = node.excludeMember(id).exceptionally(failure -> {
+                LOG.debug("Node {} stays in the ring until the failure timeout: {}", id, failure.toString());
+                return null;
+            });
         }
     }
 

@@ -98,6 +98,43 @@ class CoordinationTest {
                 () -> cluster.node(3).status().nodeNames().keySet().equals(Set.of(2, 3)));
     }
 
+    /** The test waits for less than the failure timeout, so the lock cannot pass because of that timeout. */
+    @Test
+    void removesRunningNodesWithoutWaitingForTheFailureTimeout() throws Exception {
+        cluster.start(
+                id -> cluster.builder(id, 3)
+                        .failureTimeout(Duration.ofSeconds(60))
+                        .timeout(Duration.ofMinutes(3)),
+                1,
+                2,
+                3);
+        LockHandle held = cluster.node(3).lock("a").acquire();
+        cluster.node(1).removeMember(3);
+        assertTrue(cluster.node(2).lock("a").tryAcquire(Duration.ofSeconds(40)).isPresent());
+        held.lost().get(40, SECONDS);
+
+        cluster.node(1).removeMember(1);
+        map(2).put("a", "1");
+        assertEquals(List.of(2), cluster.node(2).coordinator().status().voters());
+        cluster.node(3).close();
+        cluster.node(1).close();
+    }
+
+    @Test
+    void closesOnAnInterruptedThread() {
+        IntFunction<NodeBuilder> builders = id -> cluster.builder(id, 1).dataDirectory(directory);
+        cluster.start(builders, 1);
+        map(1).put("a", "1");
+        Thread.currentThread().interrupt();
+        try {
+            cluster.node(1).close();
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
+        cluster.start(builders, 1);
+        assertEquals(Optional.of("1"), map(1).get("a"));
+    }
+
     @Test
     void worksWhileTheExecutorAndTheCommonPoolAreBlocked() throws Exception {
         ExecutorService executor = Executors.newSingleThreadExecutor(task -> new Thread(task, "application"));

@@ -46,6 +46,18 @@ public interface Node {
     }
 
     /**
+     * Forms a ring without another node immediately, instead of after the failure timeout. Call it when a reload has
+     * removed the links between the two nodes, because a node that is still reachable rejoins. Does nothing if that node
+     * is not a member.
+     *
+     * @return a future that completes when the change has begun, and fails as for {@link #status}
+     */
+    default CompletableFuture<Void> excludeMember(int nodeId) {
+        return CompletableFuture.failedFuture(
+                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This node cannot exclude a member."));
+    }
+
+    /**
      * Keeps the node from joining a ring until another part of its startup has completed, such as opening the sockets
      * for clients. Clients that connect in the meantime get TRY_AGAIN. Does nothing if the node has already begun to
      * join a ring, for example when the calling bundle is started later.

@@ -146,6 +146,14 @@ public final class NodeComponent implements Node {
     }
 
     @Override
+    public CompletableFuture<Void> excludeMember(int nodeId) {
+        return lifecycle.query(node -> {
+            node.ring().totem().memberGone(nodeId);
+            return null;
+        });
+    }
+
+    @Override
     public void delayStartUntil(CompletionStage<?> prerequisite) {
         lifecycle.delayStartUntil(prerequisite);
     }
