@@ -100,8 +100,12 @@ final class EpochImage {
      * beyond {@code MAX_INTERFACES} are left to the user-space data plane.
      */
     void interfaces(List<NetworkPort> ports) {
-        for (int i = 0; i < Math.min(ports.size(), MAX_INTERFACES); i++) {
-            image.putInt(INTERFACES + i * Integer.BYTES, ports.get(i).index());
+        // The kernel silently drops a packet that native XDP redirects to an interface without it, such as a VLAN.
+        List<NetworkPort> nativePorts =
+                ports.stream().filter(NetworkPort::hasNativeXdp).toList();
+        List<NetworkPort> exits = nativePorts.isEmpty() ? ports : nativePorts;
+        for (int i = 0; i < Math.min(exits.size(), MAX_INTERFACES); i++) {
+            image.putInt(INTERFACES + i * Integer.BYTES, exits.get(i).index());
         }
         for (NetworkPort port : ports) {
             int row = port.index() % MAC_ROWS;

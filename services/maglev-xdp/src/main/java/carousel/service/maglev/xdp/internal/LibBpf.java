@@ -71,6 +71,8 @@ final class LibBpf {
 
     static native int bpf_link_detach(int link);
 
+    static native int bpf_xdp_query_id(int interfaceIndex, int mode, Pointer programId);
+
     static native int bpf_prog_test_run_opts(int program, Pointer options);
 
     /** Returns the first bytes of the kernel's description of a program, map or link, such as struct bpf_link_info. */

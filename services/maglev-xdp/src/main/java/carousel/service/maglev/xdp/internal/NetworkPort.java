@@ -13,14 +13,16 @@ import java.util.function.Consumer;
  * An Ethernet interface as the kernel has it now.
  *
  * @param mac the MAC address, as the lower six bytes of a little-endian word
+ * @param hasNativeXdp whether its driver runs an XDP program
  */
-record NetworkPort(String name, int index, long mac) {
+record NetworkPort(String name, int index, long mac, boolean hasNativeXdp) {
     private static final int AF_INET = 2;
     private static final int SOCK_DGRAM = 2;
     private static final int CLOSE_ON_EXEC = 0x80000;
     private static final long GET_HARDWARE_ADDRESS = 0x8927;
     private static final long ETHTOOL = 0x8946;
     private static final int GET_DRIVER = 3;
+    private static final int XDP_DRIVER_MODE = 1 << 2;
     private static final short ETHERNET = 1;
     private static final long MAC_MASK = 0xffff_ffff_ffffL;
 
@@ -54,7 +56,13 @@ record NetworkPort(String name, int index, long mac) {
             throw new IOException("Network interface " + name
                     + " does not use Ethernet, which the XDP program requires. Remove it from maglev.interfaces.");
         }
-        return new NetworkPort(name, index, request.getLong(REQUEST_DATA + Short.BYTES) & MAC_MASK);
+        long mac = request.getLong(REQUEST_DATA + Short.BYTES) & MAC_MASK;
+        return new NetworkPort(name, index, mac, hasNativeXdp(index));
+    }
+
+    private static boolean hasNativeXdp(int index) {
+        Memory programId = Structs.zeroed(Integer.BYTES);
+        return LibBpf.bpf_xdp_query_id(index, XDP_DRIVER_MODE, programId) == 0 && programId.getInt(0) != 0;
     }
 
     /** Returns the name of an interface's driver, such as {@code veth}, or an empty string if it is unavailable. */

@@ -59,6 +59,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     private @Nullable ForwardingSettings settings;
     private @Nullable FlowKeeper keeper;
     private @Nullable Attempt attempt;
+    private boolean isClosed;
 
     /** The interfaces on which the program runs. */
     private List<String> attached = List.of();
@@ -149,6 +150,10 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
      * @throws IOException if the program cannot run at all; it is then detached
      */
     private void follow(ForwardingState state, List<String> problems) throws IOException {
+        // A pass of the reconcile loop can arrive after close(). It would attach a program that is never updated.
+        if (isClosed) {
+            throw new IOException("The XDP bundle has stopped.");
+        }
         boolean isWanted =
                 !state.addresses().isEmpty() && !state.settings().interfaces().isEmpty();
         List<NetworkPort> ports = List.of();
@@ -172,6 +177,10 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
                 }
             }
             maintain(ports, problems);
+            // The tables depend on the mode in which the program runs on each interface, which attaching decides.
+            if (isWanted && !isUnchanged) {
+                ports = followAttachedModes(state, ports, problems);
+            }
             attempt = new Attempt(state, ports, now, null);
         } catch (IOException | RuntimeException e) {
             IOException failure = explained(e);
@@ -183,6 +192,18 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
             }
             throw failure;
         }
+    }
+
+    /** Installs the tables again if the interfaces differ from {@code before}, and returns the interfaces. */
+    private List<NetworkPort> followAttachedModes(
+            ForwardingState state, List<NetworkPort> before, List<String> problems) throws IOException {
+        List<NetworkPort> ports = NetworkPort.find(state.settings().interfaces(), reportedBefore -> {});
+        if (ports.isEmpty() || ports.equals(before)) {
+            return before;
+        }
+        installTables(state, ports, problems);
+        maintain(ports, new ArrayList<>());
+        return ports;
     }
 
     /** Loads libbpf. Without it, a program that an earlier process has pinned could never be updated. */
@@ -391,6 +412,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     /** Releases the XDP program. With {@code maglev.persistent}, it keeps forwarding in the kernel. */
     @Override
     public synchronized void close() {
+        isClosed = true;
         unload();
         attempt = null;
     }

@@ -37,6 +37,15 @@ class XdpPlaneTest {
     }
 
     @Test
+    void loadsNoProgramAfterClose() {
+        XdpPlane plane = new XdpPlane(directory, System::nanoTime, 1);
+        plane.close();
+        assertEquals(
+                List.of("The XDP bundle has stopped."),
+                plane.reconcile(states.build()).problems());
+    }
+
+    @Test
     void requiresBpfFileSystemForPersistence() throws IOException {
         states.persistent = true;
         assertEquals(
