@@ -8,6 +8,7 @@ import select
 import socket
 import subprocess
 import tempfile
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
@@ -35,6 +36,7 @@ LIBRARIES = {
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
     add("--directory", type=options.directory, default="/var/tmp", metavar="DIR", help="for data (default: /var/tmp)")
+    add("--transport", choices=("udp", "tcp"), default="udp", help="between the nodes of Carousel (default: udp)")
     add("--java-options", default="", metavar="OPTIONS", help="for all JVMs, as --java-options=-XX:+UseG1GC")
 
 
@@ -101,7 +103,8 @@ class Store:
             session.enter_context(tempfile.TemporaryDirectory(prefix="carousel-bench-", dir=session.options.directory))
         )
         self._stack = session.enter_context(contextlib.ExitStack())
-        self._java_options = [*java_options, *session.options.java_options.split()]
+        transport = f"-Dbench.transport={session.options.transport.upper()}"
+        self._java_options = [transport, *java_options, *session.options.java_options.split()]
         self._max_state_bytes = max_state_bytes
 
     def launch(self, indexes: Sequence[int]) -> None:
@@ -144,6 +147,16 @@ class Store:
         """Returns the CPU time of all servers and clients."""
         members = self.members.values()
         return processes.cpu_nanos({process.pid for member in members for process in (member.server, member.jvm)})
+
+    def compiler_nanos(self) -> Counter[Path]:
+        """Returns the CPU time of each thread of the JIT compilers."""
+        nanos: Counter[Path] = Counter()
+        for member in self.members.values():
+            for thread in Path(f"/proc/{member.jvm.pid}/task").iterdir():
+                with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                    if "CompilerThre" in (thread / "comm").read_text():
+                        nanos[thread] = int((thread / "schedstat").read_text().split()[0])
+        return nanos
 
     def _log(self, index: int) -> Path:
         return self.directory / f"log{index}"

@@ -8,7 +8,8 @@ kill    The time from SIGKILL of the leader until a write on another member succ
 freeze  The same with SIGSTOP, which leaves the leader as silent as a power loss does. This part is not run by default,
         because jgroups-raft needs about 45 s per round.
 
-The default run takes about three minutes. For a quick check: --rounds 1 --warm-up 2 --seconds 0.5 --parts writes
+The warm-up of a system ends early when its JIT compilers use less than 5 % of its CPU time.
+The default run takes up to four minutes. For a quick check: --rounds 1 --warm-up 2 --seconds 0.5 --parts writes
 The comparison with etcd needs the Debian package etcd-server.
 """
 
@@ -33,11 +34,12 @@ SYSTEMS = (CAROUSEL, JGROUPS_RAFT, ETCD)
 PARTS = ("writes", "locks", "kill", "freeze")
 ROLES = ("the leader", "a follower")
 HOLD_SECONDS = 0.01
+WARM_COMPILER_SHARE = 0.05
 DISK_PROBE_SECONDS = 0.1
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
-    options.add_duration(parser, run_seconds=1.5, warm_up_seconds=15)
+    options.add_duration(parser, run_seconds=1, warm_up_seconds=38)
     add = parser.add_argument
     add("--systems", type=subset(SYSTEMS), default=SYSTEMS, metavar="A,B", help="(default: carousel,jgroups-raft,etcd)")
     add("--parts", type=subset(PARTS), default=PARTS[:3], metavar="A,B", help="(default: writes,locks,kill)")
@@ -69,12 +71,14 @@ def syncs_per_second(directory: Path) -> float:
 def measure_writes(store: Store, role: int, clients: int, seconds: float) -> dict[str, float]:
     member = store.members[store.leader_first()[role]]
     cpu_before, jvm_before = store.cpu_nanos(), processes.cpu_nanos([member.jvm.pid])
+    compilers_before = store.compiler_nanos()
     writes, nanos, p50_nanos, p99_nanos = member.call("load", clients, int(seconds * 1e9))
     values = {
         "writes/s": writes * 1e9 / nanos,
         "p50, ms": p50_nanos / 1e6,
         "p99, ms": p99_nanos / 1e6,
         "CPU per write, µs": (store.cpu_nanos() - cpu_before) / writes / 1e3,
+        "of that in JIT compilers, µs": (store.compiler_nanos() - compilers_before).total() / writes / 1e3,
     }
     if member.jvm is not member.server:
         values["of that in the client, µs"] = (processes.cpu_nanos([member.jvm.pid]) - jvm_before) / writes / 1e3
@@ -117,13 +121,19 @@ def measure_outage(store: Store, loss: str) -> dict[str, float]:
 
 
 def warm_up(store: Store, arguments: argparse.Namespace) -> None:
-    # Only the client of etcd has a JIT compiler.
-    seconds = arguments.warm_up / (2 if store.system == ETCD else 1)
-    for clients, share in ((max(arguments.clients), 0.35), (min(arguments.clients), 0.1)):
-        for role in range(len(ROLES)):
-            measure_writes(store, role, clients, seconds * share)
-    if "locks" in arguments.parts:
-        measure_hand_over(store, seconds * 0.1)
+    """Repeats all kinds of load until the JIT compilers have almost finished, or the time is up."""
+    end = time.monotonic() + arguments.warm_up
+    while time.monotonic() < end:
+        cpu_before, compilers_before = store.cpu_nanos(), store.compiler_nanos()
+        for clients, seconds in ((max(arguments.clients), 0.8), (min(arguments.clients), 0.4)):
+            for role in range(len(ROLES)):
+                measure_writes(store, role, clients, seconds)
+        if "locks" in arguments.parts:
+            measure_hand_over(store, 0.2)
+        share = (store.compiler_nanos() - compilers_before).total() / (store.cpu_nanos() - cpu_before)
+        print(f"  warming up: the JIT compilers use {share:.0%} of the CPU time", file=sys.stderr)
+        if share < WARM_COMPILER_SHARE:
+            return
 
 
 def run(session: Session, arguments: argparse.Namespace) -> None:

@@ -6,6 +6,7 @@ import carousel.blocks.LockHandle;
 import carousel.blocks.internal.replication.Replica;
 import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
+import carousel.embedded.Transport;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class CarouselStore implements Store {
         node = Carousel.cluster("bench")
                 .members(ADDRESSES.toArray(String[]::new))
                 .localAddress(ADDRESSES.get(index))
+                .transport(Transport.valueOf(System.getProperty("bench.transport")))
                 .dataDirectory(directory)
                 .maxStateBytes(maxStateBytes)
                 .timeout(Duration.ofMinutes(5))
