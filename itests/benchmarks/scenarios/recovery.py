@@ -4,7 +4,7 @@ Two nodes with data directories hold the map. A third one joins without data, wh
 a follower. Then all three are killed, and restart from their directories. Times run from the start of the JVM until
 the node is available. The heap is -Xmx256m per 60 MB of map, and at least 256m. Memory is that of the largest node.
 
-A round with the default sizes takes about a minute and needs 8 GB of memory. For a quick check: --megabytes 60
+A round with the default sizes takes several minutes and needs 8 GB of memory. For a quick check: --megabytes 60
 """
 
 import argparse
