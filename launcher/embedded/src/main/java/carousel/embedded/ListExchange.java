@@ -11,14 +11,16 @@ import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
@@ -37,13 +39,16 @@ final class ListExchange implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 1000;
     private static final int MAX_REQUEST_BYTES = 1024;
-    private static final int MAX_CONCURRENT_REQUESTS = 8;
+    private static final int MAX_CONCURRENT_REQUESTS = 32;
+    private static final int MAX_REQUESTS_PER_ADDRESS = 8;
 
     private final String cluster;
     private final int port;
     private final ListFrames frames;
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("carousel-lists"));
-    private final Semaphore requestSlots = new Semaphore(MAX_CONCURRENT_REQUESTS);
+
+    /** The client's address for each request in progress. Guarded by itself. */
+    private final List<InetAddress> requests = new ArrayList<>();
 
     /** The hosts with a fetch in flight. One fetch per host limits the threads that a stalled name server can block. */
     private final Set<String> fetching = ConcurrentHashMap.newKeySet();
@@ -69,7 +74,7 @@ final class ListExchange implements AutoCloseable {
     }
 
     private void dispatch(Socket client, Supplier<MemberList> list) throws IOException {
-        if (!requestSlots.tryAcquire()) {
+        if (!admit(client.getInetAddress())) {
             client.close();
             return;
         }
@@ -77,6 +82,15 @@ final class ListExchange implements AutoCloseable {
             threads.execute(() -> respond(client, list));
         } catch (RejectedExecutionException e) {
             client.close(); // The node is closing.
+        }
+    }
+
+    /** The limit per address keeps one host from occupying all connections. */
+    private boolean admit(InetAddress address) {
+        synchronized (requests) {
+            return requests.size() < MAX_CONCURRENT_REQUESTS
+                    && Collections.frequency(requests, address) < MAX_REQUESTS_PER_ADDRESS
+                    && requests.add(address);
         }
     }
 
@@ -88,7 +102,9 @@ final class ListExchange implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("Rejected a request for the member list from {}: {}", client.getInetAddress(), e.getMessage());
         } finally {
-            requestSlots.release();
+            synchronized (requests) {
+                requests.remove(client.getInetAddress());
+            }
         }
     }
 

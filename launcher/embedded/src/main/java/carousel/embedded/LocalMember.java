@@ -86,10 +86,15 @@ record LocalMember(Member member, @Nullable ServerSocket server) {
         for (int attempt = 0; ; attempt++) {
             Map<Member, InetAddress> local = localAmong(awaited);
             if (!local.isEmpty()) {
-                // Members that are given as IP addresses can share the machine.
-                local.putAll(localAmong(candidates.stream()
-                        .filter(member -> !isHostName(member.name()))
-                        .toList()));
+                // Other members can share the machine, but a second name for the same address is an outdated record.
+                localAmong(candidates.stream()
+                                .filter(member -> !awaited.contains(member))
+                                .toList())
+                        .forEach((member, address) -> {
+                            if (!local.containsValue(address)) {
+                                local.put(member, address);
+                            }
+                        });
                 return local;
             }
             if (System.nanoTime() - deadlineNanos >= 0

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,24 @@ class ListExchangeTest {
             try (Socket silent = new Socket(server.getInetAddress(), server.getLocalPort())) {
                 silent.getOutputStream().write(0);
                 assertEquals(List.of(LIST), fetch(server, "orders", key));
+            }
+        }
+    }
+
+    @Test
+    void oneAddressCannotOccupyAllConnections() throws IOException {
+        List<Socket> silent = new ArrayList<>();
+        try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                ListExchange exchange = new ListExchange("orders", 0, new ListFrames(null))) {
+            exchange.serve(server, () -> LIST);
+            InetAddress other = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+            for (int i = 0; i < 40; i++) {
+                silent.add(new Socket(server.getInetAddress(), server.getLocalPort(), other, 0));
+            }
+            assertEquals(List.of(LIST), fetch(server, "orders", null));
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
             }
         }
     }
