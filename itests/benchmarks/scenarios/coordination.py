@@ -9,7 +9,7 @@ freeze  The same with SIGSTOP, which leaves the leader as silent as a power loss
         because jgroups-raft needs about 45 s per round.
 
 The warm-up of a system ends early when its JIT compilers use less than 5 % of its CPU time.
-The default run takes up to four minutes. For a quick check: --rounds 1 --warm-up 2 --seconds 0.5 --parts writes
+The default run takes about four minutes. For a quick check: --rounds 1 --warm-up 2 --seconds 0.5 --parts writes
 The comparison with etcd needs the Debian package etcd-server.
 """
 
