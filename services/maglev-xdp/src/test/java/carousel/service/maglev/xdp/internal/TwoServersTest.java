@@ -261,7 +261,9 @@ class TwoServersTest {
     @ParameterizedTest
     @ValueSource(strings = {PlaneHost.V4, PlaneHost.V6})
     void pinnedProgramContinuesWithoutTheNode(String address) throws Exception {
-        lan.run("a", "ip route add 10.77.0.2 dev eth0 mtu lock 1400; ip route add 2001:db8:77::2 dev eth0 mtu lock 1400");
+        lan.run(
+                "a",
+                "ip route add 10.77.0.2 dev eth0 mtu lock 1400; ip route add 2001:db8:77::2 dev eth0 mtu lock 1400");
         try {
             install(a, "eth0", "UP UP persistent");
             await(() -> lan.run("a", "ip neighbour show " + address.replace("100", "2"))
