@@ -145,6 +145,15 @@ public final class Installer {
         }
     }
 
+    private static boolean release(ReconcileStep step, boolean keepsForwarding) {
+        try {
+            return step.release(keepsForwarding);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("{} has failed while the node stops", step.getClass().getSimpleName(), e);
+            return false;
+        }
+    }
+
     private static void logChanges(List<Problem> before, List<Problem> now) {
         now.stream().filter(problem -> !before.contains(problem)).forEach(problem -> LOG.warn("{}", problem));
         before.stream()
@@ -221,7 +230,7 @@ public final class Installer {
             boolean keepsForwarding = state.settings().persistent() && planes.outliveNode();
             boolean needsTime = false;
             for (ReconcileStep step : steps) {
-                needsTime |= step.release(keepsForwarding);
+                needsTime |= release(step, keepsForwarding);
             }
             try {
                 TimeUnit.MILLISECONDS.sleep(needsTime ? WITHDRAWAL_MILLIS : 0);

@@ -246,4 +246,25 @@ class InstallerTest {
         install();
         assertTrue(problems().get(0).message().contains("broken"));
     }
+
+    @Test
+    void planesStopAlthoughAStepFails() throws InvalidConfigurationException {
+        installer.add(new Plane("tun"), 0, 1);
+        installer.addStep(new ReconcileStep() {
+            @Override
+            public List<Problem> reconcile(Readiness readiness) {
+                return List.of();
+            }
+
+            @Override
+            public boolean release(boolean keepsForwarding) {
+                throw new IllegalStateException("broken");
+            }
+        });
+        install();
+
+        installer.stop();
+
+        assertEquals(List.of("tun 1", "tun 0"), log);
+    }
 }
