@@ -1,0 +1,45 @@
+package carousel.api.satellite;
+
+import java.time.Instant;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one configured satellite.
+ *
+ * @param address the configured host and port, such as {@code 10.0.0.21:5405}
+ * @param parentId the node id of its parent, or 0 if it has none
+ * @param reason why it has no parent, or the empty string if it has one. It may quote text from the satellite.
+ * @param pinnedParentId the parent that an administrator chose with {@link Satellites#move}, or 0
+ * @param certificateExpiry the earliest expiry in the certificate chain with which it last connected, or null if that
+ *     is unknown or certificates are not used
+ */
+public record SatelliteStatus(
+        int nodeId,
+        String name,
+        String address,
+        int parentId,
+        State state,
+        String reason,
+        int pinnedParentId,
+        @Nullable Instant certificateExpiry) {
+
+    /** Whether a satellite has a parent, and if not, the kind of reason. */
+    public enum State {
+        /** It has a parent. */
+        CONNECTED,
+        /** A parent is about to connect, and no failure has been reported. */
+        CONNECTING,
+        /** It is being handed to another parent. */
+        MOVING,
+        /** The connection was lost, or the last attempt to set it up failed. */
+        UNREACHABLE,
+        /** One side rejected the other's key or certificate, or a certificate has expired. */
+        AUTHENTICATION_FAILED;
+
+        /** Returns the lower-case name that cmap, JSON and metrics use. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}

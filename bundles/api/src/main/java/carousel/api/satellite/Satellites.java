@@ -1,0 +1,39 @@
+package carousel.api.satellite;
+
+import java.util.concurrent.CompletableFuture;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Lists the cluster's satellites and assigns them to parents. The bundle {@code carousel.service.satellite} registers
+ * this service. Every parent knows all satellites and accepts requests for all parents.
+ *
+ * <p>All methods are thread-safe and do not block. Futures do not complete on the event loop. They fail with a {@link
+ * carousel.api.CorosyncException}: NOT_EXIST if this node is not a parent, INVALID_PARAM for an unknown satellite or
+ * parent, and TRY_AGAIN if the node is stopping.
+ *
+ * <p>The future of a request completes when the request is queued for the parents; {@link #overview} shows its effect
+ * later. When a satellite moves, its processes leave their groups and join them again.
+ */
+@ProviderType
+public interface Satellites {
+    /** Returns the current state, without network traffic. */
+    CompletableFuture<SatelliteOverview> overview();
+
+    /**
+     * Moves a satellite to a parent and pins it there, so that automatic rebalancing does not move it away. The pin
+     * lasts until {@link #unpin}, {@link #spread}, another move, or a restart of that parent.
+     */
+    CompletableFuture<Void> move(int satelliteId, int parentId);
+
+    /** Lets automatic rebalancing move a satellite again. */
+    CompletableFuture<Void> unpin(int satelliteId);
+
+    /** Moves all satellites off a parent, which accepts no more until {@link #resume} or its restart. */
+    CompletableFuture<Void> drain(int parentId);
+
+    /** Lets a drained parent accept satellites again. */
+    CompletableFuture<Void> resume(int parentId);
+
+    /** Removes all pins, and immediately evens out the satellites that have no preferred parents. */
+    CompletableFuture<Void> spread();
+}
