@@ -103,7 +103,14 @@ final class CmapService extends AbstractClusterService {
         boolean isFirst = !hasJoinedOthers;
         hasJoinedOthers = true;
         long own = ownVersion(ring);
-        if (isFirst && own != 0 && Long.compareUnsigned(own, highestVersion) < 0) {
+        boolean isOutdated = isFirst && own != 0 && Long.compareUnsigned(own, highestVersion) < 0;
+        if (isOutdated && keys.isConfigurationManaged()) {
+            LOG.warn(
+                    "This node has config_version {}, and another member has {}. It fetches the newer configuration;"
+                            + " see \"carousel cluster status\"",
+                    Long.toUnsignedString(own),
+                    Long.toUnsignedString(highestVersion));
+        } else if (isOutdated) {
             LOG.error(
                     "Received config version ({}) is different than my config version ({})! Exiting",
                     Long.toUnsignedString(highestVersion),

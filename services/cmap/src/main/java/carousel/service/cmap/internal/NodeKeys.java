@@ -138,4 +138,9 @@ final class NodeKeys {
     private static String id(int nodeId) {
         return Integer.toUnsignedString(nodeId);
     }
+
+    /** Returns whether {@code carousel cluster} keeps this node's corosync.conf up to date. */
+    boolean isConfigurationManaged() {
+        return map.get("runtime.config.cluster_managed") != null;
+    }
 }

@@ -127,6 +127,16 @@ class CmapServiceTest {
     }
 
     @Test
+    void managedNodeWithOlderConfigurationKeepsRunning() {
+        node("5");
+        node("3");
+        stores.get(1).set("runtime.config.cluster_managed", CmapValue.unsigned8(1));
+        services.get(1).attach(nodes.get(1));
+        synchronise(1, 2);
+        assertEquals(List.of(), nodes.get(1).log);
+    }
+
+    @Test
     void scenario09_versionZeroOrNoneIsNeverCompared() {
         node("5");
         node("0");
