@@ -22,7 +22,9 @@ public enum InternalGroup {
     /** The group in which the nodes' web consoles exchange reports, actions and logs. */
     CONSOLE("carousel.console"),
     /** The group in which nodes that have the administration key exchange commands and bundles. */
-    ADMINISTRATION("carousel.administration");
+    ADMINISTRATION("carousel.administration"),
+    /** The group in which the process supervisors agree on the node that runs each singleton application. */
+    SUPERVISORS("carousel.sam");
 
     private final String groupName;
 

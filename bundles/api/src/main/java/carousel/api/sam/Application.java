@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * @param restarts the restart delays and limits
  * @param hasSpare whether the process of the next instance is started in advance. Each instance must then read a line
  *     from standard input before it begins its work
+ * @param user the name or id of the user who runs the application, with a clean environment; empty for the node's user
+ * @param group the name or id of the primary group; empty for that of {@code user}
+ * @param isSingleton whether only one quorate node of those that have the application runs it at a time
  */
 public record Application(
         String name,
@@ -41,10 +44,49 @@ public record Application(
         String warningSignal,
         long stopTimeoutMillis,
         RestartRules restarts,
-        boolean hasSpare) {
+        boolean hasSpare,
+        String user,
+        String group,
+        boolean isSingleton) {
 
     /** The default for {@link #stopTimeoutMillis}: 5 seconds. */
     public static final long STOP_TIMEOUT_MILLIS = 5000;
+
+    /** Creates the settings of an application that runs as the node's user and is not a singleton. */
+    public Application(
+            String name,
+            List<String> command,
+            @Nullable Path workingDirectory,
+            Map<String, String> environment,
+            Health health,
+            long intervalMillis,
+            long startTimeoutMillis,
+            Recovery recovery,
+            boolean needsQuorum,
+            boolean publishesKeys,
+            String warningSignal,
+            long stopTimeoutMillis,
+            RestartRules restarts,
+            boolean hasSpare) {
+        this(
+                name,
+                command,
+                workingDirectory,
+                environment,
+                health,
+                intervalMillis,
+                startTimeoutMillis,
+                recovery,
+                needsQuorum,
+                publishesKeys,
+                warningSignal,
+                stopTimeoutMillis,
+                restarts,
+                hasSpare,
+                "",
+                "",
+                false);
+    }
 
     /**
      * Returns the default settings: the application is healthy while its process exists, is restarted by {@link
@@ -99,6 +141,21 @@ public record Application(
         return builder.build();
     }
 
+    /** Returns a copy that runs as another user. An empty group selects the user's primary group. */
+    public Application withUser(String newUser, String newGroup) {
+        Builder builder = new Builder(this);
+        builder.user = newUser;
+        builder.group = newGroup;
+        return builder.build();
+    }
+
+    /** Returns a copy that runs on one node at a time. Add it on every node that may run it. */
+    public Application asSingleton() {
+        Builder builder = new Builder(this);
+        builder.isSingleton = true;
+        return builder.build();
+    }
+
     /** Returns the name and the environment variable names. Values and arguments may be secret, so they are omitted. */
     @Override
     public final String toString() {
@@ -137,6 +194,9 @@ public record Application(
         private boolean publishesKeys;
         private RestartRules restarts;
         private boolean hasSpare;
+        private String user;
+        private String group;
+        private boolean isSingleton;
 
         Builder(Application before) {
             this.before = before;
@@ -147,6 +207,9 @@ public record Application(
             publishesKeys = before.publishesKeys;
             restarts = before.restarts;
             hasSpare = before.hasSpare;
+            user = before.user;
+            group = before.group;
+            isSingleton = before.isSingleton;
         }
 
         Application build() {
@@ -164,7 +227,10 @@ public record Application(
                     before.warningSignal,
                     before.stopTimeoutMillis,
                     restarts,
-                    hasSpare);
+                    hasSpare,
+                    user,
+                    group,
+                    isSingleton);
         }
     }
 }

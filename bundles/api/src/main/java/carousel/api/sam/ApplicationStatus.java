@@ -1,5 +1,7 @@
 package carousel.api.sam;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A snapshot of the status of a supervised application.
  *
@@ -11,13 +13,35 @@ package carousel.api.sam;
  *     if there is none. It stays the same across restarts, and is the PID in the keys {@code resources.process.PID}
  * @param restarts the number of restarts after a failure
  * @param lastFailure why the application last failed or cannot be started; empty if it has never failed
+ * @param user the configured user; empty for the node's user
+ * @param singleton where the application runs in the cluster; null if it is not a singleton
  */
 public record ApplicationStatus(
-        String name, State state, int instance, long processId, long supervisorId, long restarts, String lastFailure) {
+        String name,
+        State state,
+        int instance,
+        long processId,
+        long supervisorId,
+        long restarts,
+        String lastFailure,
+        String user,
+        @Nullable SingletonStatus singleton) {
+
+    /** Creates the status of an application that runs as the node's user and is not a singleton. */
+    public ApplicationStatus(
+            String name,
+            State state,
+            int instance,
+            long processId,
+            long supervisorId,
+            long restarts,
+            String lastFailure) {
+        this(name, state, instance, processId, supervisorId, restarts, lastFailure, "", null);
+    }
 
     /** Returns a copy with a different failure reason. */
     public ApplicationStatus withLastFailure(String reason) {
-        return new ApplicationStatus(name, state, instance, processId, supervisorId, restarts, reason);
+        return new ApplicationStatus(name, state, instance, processId, supervisorId, restarts, reason, user, singleton);
     }
 
     /** The lifecycle state of an application. */
@@ -35,6 +59,8 @@ public record ApplicationStatus(
         /** The application has been signalled to stop and has not exited yet. */
         STOPPING,
         /** The application has failed and will not be restarted automatically, or it cannot be started. */
-        FAILED
+        FAILED,
+        /** The application is a singleton that this node is ready to run, but does not run now. */
+        STANDBY
     }
 }

@@ -1,5 +1,7 @@
 package carousel.api.sam;
 
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
@@ -7,6 +9,8 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Manages the applications that the node supervises: those configured in corosync.conf and those added through this
  * service. An application never outlives its node, even if the node is killed.
+ *
+ * <p>Each method acts only on this node. A singleton that is stopped or marked as failed here moves to another node.
  *
  * <p>All methods are thread-safe and do not block. Futures are completed on the default asynchronous executor of {@link
  * CompletableFuture}. They fail with a {@link carousel.api.CorosyncException}:
@@ -49,4 +53,21 @@ public interface Sam {
      * future completes when all its processes have exited.
      */
     CompletableFuture<Void> markFailed(String name);
+
+    /**
+     * Stops an application if it is running, and then starts it like {@link #start}. The future completes when the old
+     * processes have exited. A singleton stays on this node. Fails with INVALID_PARAM for a singleton in standby.
+     */
+    default CompletableFuture<Void> restart(String name) {
+        return stop(name).thenCompose(stopped -> start(name));
+    }
+
+    /**
+     * Lets this node start a singleton although the other node of a {@code two_node} cluster is unreachable. The caller
+     * must know that the other node is down. Fails with INVALID_PARAM unless the singleton waits for this confirmation.
+     */
+    default CompletableFuture<Void> takeOver(String name) {
+        return CompletableFuture.failedFuture(
+                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This supervisor does not support singletons."));
+    }
 }

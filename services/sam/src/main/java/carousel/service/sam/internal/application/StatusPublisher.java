@@ -103,7 +103,7 @@ final class StatusPublisher {
             case RUNNING -> RUNNING;
             case FAILED -> "failed";
             case WAITING_FOR_QUORUM -> "waiting for quorum";
-            case STOPPED, STARTING, PAUSING, STOPPING -> STOPPED;
+            case STOPPED, STARTING, PAUSING, STOPPING, STANDBY -> STOPPED;
         };
         write("state", CmapValue.of(publishedState));
     }
