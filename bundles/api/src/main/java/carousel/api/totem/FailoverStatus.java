@@ -13,6 +13,7 @@ import java.util.Map;
  * @param recentFaults the last 32 faults, oldest first
  * @param faultCounts the number of faults of each kind since the member was created; a missing kind means 0
  * @param tokenRetransmits the number of tokens that this member has retransmitted
+ * @param recentDepartures the last 128 exits of nodes from the ring, oldest first; recorded in every mode
  */
 public record FailoverStatus(
         Mode mode,
@@ -21,11 +22,24 @@ public record FailoverStatus(
         List<QuarantinedNode> quarantined,
         List<NodeFault> recentFaults,
         Map<NodeFault.Kind, Long> faultCounts,
-        long tokenRetransmits) {
+        long tokenRetransmits,
+        List<Departure> recentDepartures) {
 
     /** The status of a node that has no failure detection of its own, such as a satellite. */
     public static final FailoverStatus OFF =
             new FailoverStatus(Mode.COROSYNC, 0, List.of(), List.of(), List.of(), Map.of(), 0);
+
+    /** Creates the status of a ring that no node has left. */
+    public FailoverStatus(
+            Mode mode,
+            long evictionMillis,
+            List<Integer> legacyMembers,
+            List<QuarantinedNode> quarantined,
+            List<NodeFault> recentFaults,
+            Map<NodeFault.Kind, Long> faultCounts,
+            long tokenRetransmits) {
+        this(mode, evictionMillis, legacyMembers, quarantined, recentFaults, faultCounts, tokenRetransmits, List.of());
+    }
 
     /** The ways in which failed members are evicted. */
     public enum Mode {

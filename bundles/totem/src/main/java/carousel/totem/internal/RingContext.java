@@ -9,6 +9,7 @@ import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.failover.ConfinableNetwork;
+import carousel.totem.internal.membership.DepartureLog;
 import carousel.totem.internal.message.FramePool;
 import carousel.totem.internal.message.MessageWindow;
 import carousel.totem.internal.token.LastToken;
@@ -67,6 +68,8 @@ public final class RingContext {
     public final NodeSet newMembers = new NodeSet();
     /** Members that have sent a leave message since the last ring was installed (protocol rule J-4). */
     public final NodeSet leavers = new NodeSet();
+    /** Members that have left, for diagnosis. */
+    public final DepartureLog departureLog = new DepartureLog();
     /**
      * The messages of the installed ring. None are added while a new ring forms, so they are still intact if that ring
      * fails (protocol rule X-4).

@@ -501,6 +501,7 @@ public final class Failover {
                 List.copyOf(quarantined),
                 faults.recent(),
                 faults.counts(),
-                context.statistics.tokenRetransmits);
+                context.statistics.tokenRetransmits,
+                context.departureLog.recent(context.loop.nanoTime()));
     }
 }

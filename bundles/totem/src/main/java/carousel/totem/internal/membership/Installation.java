@@ -45,6 +45,10 @@ public final class Installation {
         left.setToDifference(context.members, transitional);
         joined.setToDifference(context.newMembers, transitional);
         log();
+        for (int i = 0; i < left.size(); i++) {
+            int nodeId = left.get(i);
+            context.departureLog.add(nodeId, context.ringId, context.leavers.contains(nodeId), context.loop.nanoTime());
+        }
         if (context.running) {
             context.listener.configurationChanged(new ConfigurationChange(
                     ConfigurationChange.Kind.TRANSITIONAL,
