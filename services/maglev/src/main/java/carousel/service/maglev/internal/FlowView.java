@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 record FlowView(ForwardingState state, Map<String, Long> counters) {
     private static final String[] COUNTERS = {"active_flows", "new_flows", "packets", "bytes"};
 
-    private long count(Pool pool, Backend backend, String counter) {
+    long count(Pool pool, Backend backend, String counter) {
         return counters.getOrDefault("backend." + pool.name() + "." + backend.name() + "." + counter, 0L);
     }
 

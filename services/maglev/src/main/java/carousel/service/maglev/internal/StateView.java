@@ -2,6 +2,7 @@ package carousel.service.maglev.internal;
 
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Backend;
+import carousel.api.maglev.BalancerStatus;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Pool;
@@ -20,6 +21,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Formats this node's problems and data planes, the virtual addresses and the backends. */
 final class StateView {
@@ -47,9 +50,7 @@ final class StateView {
                 .problems()
                 .forEach(
                         problem -> text.append(Printable.of(problem.toString())).append('\n'));
-        if (!report.problem().isEmpty()) {
-            text.append("Configuration not applied: ").append(report.problem()).append('\n');
-        }
+        configurationProblem(report).forEach(problem -> text.append(problem).append('\n'));
         if (!report.floating().isEmpty()) {
             text.append('\n').append(FloatingView.table(report.floating()));
             if (state.addresses().isEmpty() && state.pools().isEmpty()) {
@@ -155,6 +156,64 @@ final class StateView {
 
     private static String encapsulation(Backend backend) {
         return backend.encapsulation().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static Stream<String> configurationProblem(Report report) {
+        return report.problem().isEmpty()
+                ? Stream.empty()
+                : Stream.of("Configuration not applied: " + report.problem());
+    }
+
+    BalancerStatus status() {
+        return new BalancerStatus(
+                Stream.concat(
+                                configurationProblem(report),
+                                condition.problems().stream().map(Object::toString))
+                        .toList(),
+                state.addresses().stream().map(this::serviceStatus).toList(),
+                new TreeMap<>(state.pools())
+                        .values().stream().flatMap(this::memberStatuses).toList(),
+                report.floating().stream()
+                        .map(floating -> new BalancerStatus.Floating(
+                                floating.name(),
+                                floating.addresses().stream()
+                                        .map(AddressText::of)
+                                        .toList(),
+                                floating.owner().orElse(0),
+                                text(floating.role())))
+                        .toList());
+    }
+
+    private BalancerStatus.Service serviceStatus(VirtualAddress address) {
+        return new BalancerStatus.Service(
+                address.name(),
+                AddressText.of(address.address()),
+                protocol(address),
+                address.port(),
+                address.pool(),
+                readiness.of(address.address()).level() == Readiness.Level.READY,
+                counters.getOrDefault("vip." + address.name() + ".packets", 0L));
+    }
+
+    private Stream<BalancerStatus.PoolMember> memberStatuses(Pool pool) {
+        int[] slots = slots(pool);
+        FlowView flows = new FlowView(state, counters);
+        return IntStream.range(0, slots.length).mapToObj(index -> {
+            Backend backend = pool.backends().get(index);
+            String key = pool.name() + "/" + backend.name();
+            return new BalancerStatus.PoolMember(
+                    pool.name(),
+                    backend.name(),
+                    AddressText.of(backend.address()),
+                    text(backend.state()),
+                    report.adminStates().getOrDefault(key, "up"),
+                    report.weights().getOrDefault(key, 0),
+                    (double) slots[index] / Math.max(1, pool.table().size()),
+                    ownCheck(pool, backend),
+                    readiness.finding(pool, backend).map(Finding::detail).orElse(""),
+                    flows.count(pool, backend, "active_flows"),
+                    flows.count(pool, backend, "bytes"));
+        });
     }
 
     Map<String, Object> json() {

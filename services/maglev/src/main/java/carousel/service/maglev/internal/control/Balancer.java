@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -369,16 +370,16 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         return health;
     }
 
-    /** Returns the configured weights, by {@link SlowStart#name}. */
-    Map<String, Integer> weights() {
-        Map<String, Integer> weights = new TreeMap<>();
+    /** Returns one setting of all configured backends, by {@link SlowStart#name}. */
+    <T> Map<String, T> backendSettings(Function<Configuration.BackendSettings, T> setting) {
+        Map<String, T> values = new TreeMap<>();
         Agreement current = agreement;
         if (current != null) {
             for (PoolSettings pool : current.configuration().pools().values()) {
-                pool.backends().forEach(backend -> weights.put(SlowStart.name(pool, backend), backend.weight()));
+                pool.backends().forEach(backend -> values.put(SlowStart.name(pool, backend), setting.apply(backend)));
             }
         }
-        return weights;
+        return values;
     }
 
     /** Returns why the {@code maglev.*} keys in cmap are not in effect, or an empty string if they are. */

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -260,7 +261,9 @@ public final class MaglevService extends AbstractClusterService implements Local
                         agreed.steps(),
                         agreed.dead(),
                         running.health().statistics(),
-                        running.weights(),
+                        running.backendSettings(Configuration.BackendSettings::weight),
+                        running.backendSettings(
+                                backend -> backend.adminState().name().toLowerCase(Locale.ROOT)),
                         running.elector().statuses());
     }
 
@@ -272,6 +275,7 @@ public final class MaglevService extends AbstractClusterService implements Local
      * @param dead the names of the probes that a majority of the nodes finds dead
      * @param probes this node's health check statistics, by probe name
      * @param weights the configured weights, by {@code POOL/BACKEND}
+     * @param adminStates the configured states (up, draining or disabled), by {@code POOL/BACKEND}
      * @param floating the floating addresses and their owners
      */
     public record Report(
@@ -280,8 +284,9 @@ public final class MaglevService extends AbstractClusterService implements Local
             Set<String> dead,
             Map<String, ProbeStatistics> probes,
             Map<String, Integer> weights,
+            Map<String, String> adminStates,
             List<FloatingStatus> floating) {
-        static final Report EMPTY = new Report("", Map.of(), Set.of(), Map.of(), Map.of(), List.of());
+        static final Report EMPTY = new Report("", Map.of(), Set.of(), Map.of(), Map.of(), Map.of(), List.of());
     }
 
     @Override

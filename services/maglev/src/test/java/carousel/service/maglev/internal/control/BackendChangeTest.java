@@ -50,7 +50,12 @@ class BackendChangeTest {
         run(BackendChange.enable(selector));
         assertEquals(digest, cluster.node(3).digest());
         run(BackendChange.weight(selector, "7"));
-        assertEquals(7, cluster.node(3).balancer.weights().get("web/" + name));
+        assertEquals(
+                7,
+                cluster.node(3)
+                        .balancer
+                        .backendSettings(Configuration.BackendSettings::weight)
+                        .get("web/" + name));
         run(BackendChange.weight(selector, "1"));
         assertEquals(digest, cluster.node(3).digest());
         assertEquals(

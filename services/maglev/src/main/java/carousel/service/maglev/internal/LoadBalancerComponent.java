@@ -1,0 +1,72 @@
+package carousel.service.maglev.internal;
+
+import carousel.api.maglev.BalancerStatus;
+import carousel.api.maglev.LoadBalancer;
+import carousel.service.maglev.internal.control.BackendChange;
+import carousel.service.maglev.internal.control.Installer;
+import carousel.service.maglev.internal.control.MaglevService;
+import carousel.service.maglev.internal.control.NodeCondition;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+
+/** Provides the load balancer's state and backend changes to other bundles, such as the console. */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class LoadBalancerComponent implements LoadBalancer {
+    private final Installer installer;
+    private final MaglevService service;
+
+    @Activate
+    public LoadBalancerComponent(@Reference MaglevComponent maglev) {
+        this(maglev.installer(), maglev.service());
+    }
+
+    LoadBalancerComponent(Installer installer, MaglevService service) {
+        this.installer = installer;
+        this.service = service;
+    }
+
+    @Override
+    public CompletableFuture<BalancerStatus> status() {
+        // The report completes on the event loop, and reading a plane's counters may block.
+        return service.report().thenApplyAsync(report -> {
+            NodeCondition condition = installer.condition();
+            return condition == null
+                    ? new BalancerStatus(
+                            StateView.configurationProblem(report).toList(), List.of(), List.of(), List.of())
+                    : new StateView(condition, report, installer.counters()).status();
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> drain(String backend) {
+        return change(BackendChange.drain(backend));
+    }
+
+    @Override
+    public CompletableFuture<Void> disable(String backend) {
+        return change(BackendChange.disable(backend));
+    }
+
+    @Override
+    public CompletableFuture<Void> enable(String backend) {
+        return change(BackendChange.enable(backend));
+    }
+
+    @Override
+    public CompletableFuture<Void> setWeight(String backend, int weight) {
+        try {
+            return change(BackendChange.weight(backend, Integer.toString(weight)));
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Moves the completion off the event loop. Unlike thenRunAsync, whenCompleteAsync does that for failures too. */
+    private CompletableFuture<Void> change(BackendChange change) {
+        return service.change(change).thenRun(() -> {}).whenCompleteAsync((result, failure) -> {});
+    }
+}

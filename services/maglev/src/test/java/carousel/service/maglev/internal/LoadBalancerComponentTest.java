@@ -1,0 +1,66 @@
+package carousel.service.maglev.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.maglev.BalancerStatus;
+import carousel.api.maglev.LoadBalancer;
+import carousel.service.maglev.internal.packet.Packets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class LoadBalancerComponentTest {
+    private static final int ACK = 0x10;
+
+    private final TestBalancer balancer = new TestBalancer();
+    private final LoadBalancer api = new LoadBalancerComponent(balancer.installer, balancer.service);
+
+    @AfterEach
+    void close() {
+        balancer.close();
+    }
+
+    private void apply(CompletableFuture<Void> change) throws Exception {
+        balancer.node.loop.advanceMillis(500);
+        change.get(1, TimeUnit.MINUTES);
+    }
+
+    @Test
+    void reportsNothingUntilConfiguredAndThenCountsPackets() throws Exception {
+        assertEquals(BalancerStatus.NONE, api.status().get());
+        balancer.configure();
+        balancer.plane.accept(Packets.tcp("10.9.1.5", 51_000, "192.0.2.10", 80, ACK));
+        assertEquals(
+                List.of(new BalancerStatus.Service("web", "192.0.2.10", "tcp", 80, "web", true, 1)),
+                api.status().get().services());
+    }
+
+    @Test
+    void reportsChangedBackends() throws Exception {
+        balancer.configure();
+        apply(api.drain("web/10.77.0.11"));
+        apply(api.disable("10.77.0.12"));
+        apply(api.setWeight("10.77.0.13", 7));
+        assertEquals(
+                List.of("draining draining 1 0.0", "down disabled 1 0.0", "up up 7 1.0"),
+                api.status().get().backends().stream()
+                        .map(one -> one.state() + " " + one.configuredState() + " " + one.weight() + " " + one.share())
+                        .toList());
+    }
+
+    @Test
+    void rejectsUnknownBackendAndInvalidWeight() {
+        balancer.configure();
+        for (CompletableFuture<Void> change :
+                List.of(api.enable("none"), api.setWeight("10.77.0.11", LoadBalancer.MAX_WEIGHT + 1))) {
+            assertTrue(
+                    assertThrows(ExecutionException.class, () -> apply(change)).getCause()
+                            instanceof IllegalArgumentException);
+        }
+    }
+}
