@@ -2,8 +2,8 @@ package carousel.shell.internal.cmapctl;
 
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
-import carousel.shell.internal.command.CommandFailure;
 import carousel.text.Printable;
+import carousel.text.command.CommandFailure;
 import java.math.BigInteger;
 import java.util.Locale;
 import java.util.regex.Pattern;

@@ -2,11 +2,11 @@ package carousel.shell.internal.cmapctl;
 
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
-import carousel.shell.internal.command.CallerDirectory;
-import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Responses;
-import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
+import carousel.text.command.CallerDirectory;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.ToolOutput;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class CmapctlCommand implements KeyNames {
                 }
                 return HexFormat.of().parseHex(input.toString());
             }
-            return Cmapctl.readFile(CallerDirectory.of(session), file);
+            return Cmapctl.readFile(CallerDirectory.of(session::get), file);
         }
 
         @Override

@@ -1,9 +1,9 @@
 package carousel.shell.internal.cmapctl;
 
 import carousel.api.cmap.CmapMap;
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Getopt;
-import carousel.shell.internal.command.Getopt.LongOption;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.Getopt;
+import carousel.text.command.Getopt.LongOption;
 import java.util.List;
 
 /**

@@ -1,5 +1,6 @@
 package carousel.shell.internal.command;
 
+import carousel.text.command.CommandFailure;
 import java.util.concurrent.ExecutionException;
 
 /** Converts failures to error messages. */

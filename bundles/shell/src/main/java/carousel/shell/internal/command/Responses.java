@@ -3,6 +3,7 @@ package carousel.shell.internal.command;
 import carousel.api.CorosyncException;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
+import carousel.text.command.CommandFailure;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

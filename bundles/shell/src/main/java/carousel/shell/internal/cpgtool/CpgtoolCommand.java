@@ -2,9 +2,9 @@ package carousel.shell.internal.cpgtool;
 
 import carousel.api.cfg.Cfg;
 import carousel.api.cpg.Cpg;
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.ToolOutput;
 import java.util.List;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;

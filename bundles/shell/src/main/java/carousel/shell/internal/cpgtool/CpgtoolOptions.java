@@ -1,8 +1,8 @@
 package carousel.shell.internal.cpgtool;
 
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Getopt;
-import carousel.shell.internal.command.Getopt.LongOption;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.Getopt;
+import carousel.text.command.Getopt.LongOption;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package carousel.shell.internal.keygen;
 
 import carousel.api.os.FileErrors;
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
 import carousel.text.Printable;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.ToolOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;

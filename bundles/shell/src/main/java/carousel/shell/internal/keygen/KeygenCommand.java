@@ -1,9 +1,9 @@
 package carousel.shell.internal.keygen;
 
-import carousel.shell.internal.command.CallerDirectory;
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
+import carousel.text.command.CallerDirectory;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.ToolOutput;
 import java.util.List;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
@@ -19,6 +19,6 @@ public final class KeygenCommand {
     @Descriptor(Usage.KEYGEN)
     public void keygen(CommandSession session, @Descriptor("options") String[] arguments) throws CommandFailure {
         ToolOutput output = ToolOutput.ofCommand();
-        new Keygen(CallerDirectory.of(session), output).run(KeygenOptions.parse(List.of(arguments), output));
+        new Keygen(CallerDirectory.of(session::get), output).run(KeygenOptions.parse(List.of(arguments), output));
     }
 }

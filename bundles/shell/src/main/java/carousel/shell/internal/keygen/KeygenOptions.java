@@ -1,9 +1,9 @@
 package carousel.shell.internal.keygen;
 
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Getopt;
-import carousel.shell.internal.command.Getopt.LongOption;
-import carousel.shell.internal.command.ToolOutput;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.Getopt;
+import carousel.text.command.Getopt.LongOption;
+import carousel.text.command.ToolOutput;
 import java.util.List;
 
 /** The options {@code -h}, {@code -k}, {@code -r} and {@code -s} of corosync-keygen(8). */

@@ -1,8 +1,8 @@
 package carousel.shell.internal.keygen;
 
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.ExitStatus;
-import carousel.shell.internal.command.ToolOutput;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.ExitStatus;
+import carousel.text.command.ToolOutput;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import carousel.api.cmap.Cmap;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
-import carousel.shell.internal.command.CommandFailure;
+import carousel.text.command.CommandFailure;
 import org.jspecify.annotations.Nullable;
 
 /** The services that quorumtool queries. Each is null if it is not available. */

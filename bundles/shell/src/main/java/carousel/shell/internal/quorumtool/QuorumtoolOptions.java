@@ -1,10 +1,10 @@
 package carousel.shell.internal.quorumtool;
 
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Getopt;
-import carousel.shell.internal.command.Getopt.LongOption;
-import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.Getopt;
+import carousel.text.command.Getopt.LongOption;
+import carousel.text.command.ToolOutput;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package carousel.shell.internal.server;
 
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.ExitStatus;
 import carousel.shell.internal.command.Messages;
 import carousel.text.ShellFrame;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.ExitStatus;
 import java.io.InputStream;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;

@@ -2,8 +2,8 @@ package carousel.shell.internal.view;
 
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.command.CommandFailure;
 import carousel.text.Printable;
+import carousel.text.command.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
 

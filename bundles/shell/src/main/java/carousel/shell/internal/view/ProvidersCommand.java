@@ -2,10 +2,10 @@ package carousel.shell.internal.view;
 
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Responses;
-import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.ToolOutput;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;

@@ -2,12 +2,12 @@ package carousel.shell.internal.view;
 
 import carousel.api.node.Node;
 import carousel.api.totem.QuarantinedNode;
-import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.TextTable;
+import carousel.text.command.CommandFailure;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

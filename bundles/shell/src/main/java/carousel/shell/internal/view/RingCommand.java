@@ -2,9 +2,9 @@ package carousel.shell.internal.view;
 
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
+import carousel.text.command.CommandFailure;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;

@@ -2,10 +2,10 @@ package carousel.shell.internal.view;
 
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
-import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.Printable;
+import carousel.text.command.CommandFailure;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.felix.service.command.Descriptor;

@@ -1,9 +1,9 @@
 package carousel.shell.internal.view;
 
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.view.WatchText.Snapshot;
 import carousel.text.Colour;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.ToolOutput;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;

@@ -1,9 +1,9 @@
 package carousel.shell.internal.view;
 
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Getopt;
-import carousel.shell.internal.command.Getopt.LongOption;
 import carousel.text.Printable;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.Getopt;
+import carousel.text.command.Getopt.LongOption;
 import java.time.Duration;
 import java.util.List;
 

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
-import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.support.FakeCpg;
+import carousel.text.command.CommandFailure;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -1,6 +1,6 @@
 package carousel.shell.internal.server;
 
-import carousel.shell.internal.command.CommandFailure;
+import carousel.text.command.CommandFailure;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 

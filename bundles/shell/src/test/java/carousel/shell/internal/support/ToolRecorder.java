@@ -1,7 +1,7 @@
 package carousel.shell.internal.support;
 
-import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.ToolOutput;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.ToolOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

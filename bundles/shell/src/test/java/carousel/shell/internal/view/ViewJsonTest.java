@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Usage;
 import carousel.shell.internal.support.FakeNode;
 import carousel.shell.internal.view.Provider.Kind;
 import carousel.text.Json.JsonObject;
+import carousel.text.command.CommandFailure;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package carousel.shell.internal.command;
+package carousel.text.command;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package carousel.shell.internal.command;
+package carousel.text.command;
 
 /** The exit statuses of commands, following shell conventions. */
 public final class ExitStatus {

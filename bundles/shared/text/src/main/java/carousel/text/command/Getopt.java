@@ -1,4 +1,4 @@
-package carousel.shell.internal.command;
+package carousel.text.command;
 
 import carousel.text.Printable;
 import java.util.ArrayList;

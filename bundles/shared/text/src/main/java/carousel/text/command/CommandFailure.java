@@ -1,4 +1,4 @@
-package carousel.shell.internal.command;
+package carousel.text.command;
 
 import java.util.function.IntSupplier;
 
