@@ -1,7 +1,7 @@
 /** The node's log: additional priorities for SLF4J, the log destinations and the flight recorder. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package carousel.api.log;
 
 import org.jspecify.annotations.NullMarked;
