@@ -2,6 +2,7 @@ package carousel.recorder.internal;
 
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.log.LogTargets;
+import carousel.api.log.RecentLog;
 import carousel.api.os.LocalDatagrams;
 import carousel.logging.FileSink;
 import carousel.logging.NodeLog;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /** Applies the logging settings to the process's log. Until this component does so, the log goes to stderr. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
-public final class LogTargetsComponent implements LogTargets {
+public final class LogTargetsComponent implements LogTargets, RecentLog {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String SYSLOG = "/dev/log";
     private static final long CLOSE_TIMEOUT_SECONDS = 1;
@@ -119,6 +121,18 @@ public final class LogTargetsComponent implements LogTargets {
         if (failure != null) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    @Override
+    public List<Line> lines(long afterSequence, int maxLines) {
+        return log.recent().after(afterSequence, maxLines).stream()
+                .map(entry -> new Line(
+                        entry.sequence(),
+                        entry.line().epochMillis(),
+                        entry.line().priority().word(),
+                        entry.line().subsystem(),
+                        entry.line().text()))
+                .toList();
     }
 
     /** Waits until the targets are closed, because their classes are about to be unloaded. */

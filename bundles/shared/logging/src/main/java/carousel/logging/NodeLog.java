@@ -23,10 +23,11 @@ import org.slf4j.Logger;
  * futures complete on the log thread.
  */
 public final class NodeLog {
-    private static final NodeLog PROCESS = new NodeLog();
+    private static final NodeLog PROCESS = withRecentLines();
 
     private final Map<String, NodeLogger> loggers = new ConcurrentHashMap<>();
     private final LogQueue queue;
+    private final RecentLines recent = new RecentLines();
 
     /** The routes for lines that are logged from now on. Written while holding this object's monitor. */
     private volatile Snapshot latest = new Snapshot(defaultRouting(), List.of(), null);
@@ -46,6 +47,17 @@ public final class NodeLog {
     /** Returns the log that the SLF4J loggers of this process write to. */
     public static NodeLog process() {
         return PROCESS;
+    }
+
+    private static NodeLog withRecentLines() {
+        NodeLog log = new NodeLog();
+        var unusedInUse = log.always(log.recent);
+        return log;
+    }
+
+    /** Returns the newest lines, selected as for {@link #always}. Only the log of the process keeps any. */
+    public RecentLines recent() {
+        return recent;
     }
 
     private static LogRouting defaultRouting() {
