@@ -3,6 +3,7 @@
 #   SIGNAL PROCESS  sends a signal to an instance and its process group
 #   group PROCESS   an instance has come
 #   left PROCESS    it has ended; the rest of its group goes, too
+#   all PROCESS     kills an instance and all processes that it has started
 #   leave SECONDS   the supervisor goes; unless another comes in time, the application ends
 #   stay            another has come
 #   end             nothing is left to guard
@@ -29,6 +30,10 @@ while read -r word value; do
         left)
             group=0
             kill -s KILL -- "-$value"
+            ;;
+        all)
+            group=$value
+            end_all
             ;;
         leave)
             (

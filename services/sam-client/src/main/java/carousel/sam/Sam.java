@@ -25,6 +25,7 @@ public final class Sam implements AutoCloseable {
 
     private static final String DIRECTORY_VARIABLE = "CAROUSEL_SAM";
     private static final String INSTANCE_VARIABLE = "CAROUSEL_SAM_INSTANCE";
+    private static final String TOKEN_VARIABLE = "CAROUSEL_SAM_FENCING_TOKEN";
 
     private static @Nullable Sam current;
 
@@ -85,6 +86,14 @@ public final class Sam implements AutoCloseable {
     /** Returns the instance number: 1 for the application's first process, 2 for the next, and so on. */
     public int instance() {
         return supervisor.instance();
+    }
+
+    /**
+     * Returns the fencing token of a singleton, or 0 for other applications. It is higher than the token of every
+     * earlier instance on any node, so a shared resource can reject the requests of those instances.
+     */
+    public long fencingToken() {
+        return Long.parseLong(System.getenv().getOrDefault(TOKEN_VARIABLE, "0"));
     }
 
     /** Returns the maximum time allowed between two heartbeats, or 0 if no heartbeats are required. */

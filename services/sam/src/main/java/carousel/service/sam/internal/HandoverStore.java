@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
@@ -40,12 +42,20 @@ final class HandoverStore {
         return handovers;
     }
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // only this class registers the map
+    /** Returns the highest fencing token that any supervisor of this process has seen. */
+    static AtomicLong highestToken(BundleContext system) {
+        return service(system, AtomicLong.class, AtomicLong::new);
+    }
+
+    @SuppressWarnings("unchecked") // only this class registers the map
     private static Map<String, Map<String, Object>> map(BundleContext system) {
+        return service(system, Map.class, ConcurrentHashMap::new);
+    }
+
+    private static <T> T service(BundleContext system, Class<T> type, Supplier<T> factory) {
         try {
-            for (ServiceReference<Map> reference :
-                    system.getServiceReferences(Map.class, "(" + SERVICE_PROPERTY + "=true)")) {
-                Map found = system.getService(reference);
+            for (ServiceReference<T> reference : system.getServiceReferences(type, "(" + SERVICE_PROPERTY + "=true)")) {
+                T found = system.getService(reference);
                 if (found != null) {
                     return found;
                 }
@@ -53,8 +63,8 @@ final class HandoverStore {
         } catch (InvalidSyntaxException e) {
             throw new AssertionError(e);
         }
-        Map<String, Map<String, Object>> map = new ConcurrentHashMap<>();
-        system.registerService(Map.class, map, FrameworkUtil.asDictionary(Map.of(SERVICE_PROPERTY, true)));
-        return map;
+        T created = factory.get();
+        system.registerService(type, created, FrameworkUtil.asDictionary(Map.of(SERVICE_PROPERTY, true)));
+        return created;
     }
 }

@@ -7,6 +7,7 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
 import carousel.api.cmap.StatisticsSource;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.cpg.Cpg;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
@@ -61,6 +62,9 @@ public final class SamComponent implements Sam {
     /** How long applications have to stop at node shutdown. The launcher's timeout for all bundles is longer. */
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 5000;
 
+    /** Holds the sockets of applications that run as another user, who cannot enter the state directory. */
+    private static final Path RUNTIME_DIRECTORY = Path.of("/run/carousel-sam");
+
     private final Bundle framework;
 
     private final Path directory;
@@ -74,6 +78,7 @@ public final class SamComponent implements Sam {
     private boolean isClosing;
 
     private volatile @Nullable Icmap map;
+    private volatile @Nullable Cpg cpg;
     private volatile @Nullable Quorum quorumService;
     private volatile QuorumState quorum = QuorumState.UNDECIDED;
 
@@ -114,23 +119,51 @@ public final class SamComponent implements Sam {
         return false;
     }
 
-    /** Returns the supervisor, and creates it if necessary. Call it on the event loop. */
     private Supervisor supervisor() {
+        return supervision().supervisor();
+    }
+
+    /** Returns the supervision, and creates it if necessary. Call it on the event loop. */
+    private Supervision supervision() {
         Supervision present = supervision;
         if (present == null) {
             if (isClosing) {
                 throw new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor has stopped.");
             }
             try {
-                present = new Supervision(directory, loop, () -> map, () -> quorum.quorate());
+                present = new Supervision(directory, RUNTIME_DIRECTORY, loop, services());
             } catch (IOException e) {
                 throw new CorosyncException(
                         CorosyncStatus.LIBRARY, "Process supervision cannot start in " + directory + ": " + e + ".");
             }
             supervision = present;
             present.supervisor().resume(HandoverStore.take(framework.getBundleContext()));
+            readConfiguration(); // a singleton that is added through the API needs the nodelist
         }
-        return present.supervisor();
+        return present;
+    }
+
+    private NodeServices services() {
+        return new NodeServices(
+                () -> map,
+                () -> quorum.quorate(),
+                this::currentQuorum,
+                () -> cpg,
+                () -> HandoverStore.highestToken(framework.getBundleContext()));
+    }
+
+    private QuorumState currentQuorum() {
+        Quorum service = quorumService;
+        return service == null ? QuorumState.UNDECIDED : service.state();
+    }
+
+    /** Notifies the placement directly, because the supervisor's event loop may be waiting for a disk. */
+    private void notifyPlacement() {
+        ifStarted(started -> started.singletons().servicesChanged());
+    }
+
+    private void handOverSingletons() {
+        ifStarted(started -> started.singletons().handOver(SHUTDOWN_TIMEOUT_MILLIS));
     }
 
     private void startOrLog() {
@@ -162,6 +195,7 @@ public final class SamComponent implements Sam {
     @Deactivate
     void deactivate() throws InterruptedException {
         statistics.unregister();
+        handOverSingletons();
         onLoop(() -> {
             isClosing = true;
             ifStarted(Supervision::closeSocket);
@@ -173,7 +207,7 @@ public final class SamComponent implements Sam {
             loop.close(() -> ifStarted(started -> HandoverStore.put(
                     framework.getBundleContext(), started.supervisor().handOver())));
         }
-        ifStarted(Supervision::closeProbes);
+        ifStarted(Supervision::close);
     }
 
     private CompletableFuture<Void> stopAll() {
@@ -210,11 +244,36 @@ public final class SamComponent implements Sam {
         ifStarted(started -> started.configure(configuration));
     }
 
-    /** Unbinds the node. Applications keep running: either a new node service follows or the process exits. */
+    /**
+     * Unbinds the node. At a shutdown, the node leaves the ring when this method returns, so the singletons move now.
+     * Otherwise applications keep running: either a new node service follows or the process exits.
+     */
     void unbindNode(Node oldNode) {
         ConfigurationReader present = configurationReader;
         if (present != null && present.belongsTo(oldNode)) {
             configurationReader = null;
+        }
+        Supervision started = supervision;
+        if (isNodeStopping() && started != null && started.singletons().isActive()) {
+            // Stop the other applications too, because two stop timeouts in a row would exceed the launcher's.
+            onLoop(() -> Futures.logFailure(stopAll(), LOG, "Stopping the applications"));
+            handOverSingletons();
+        }
+    }
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    void bindCpg(Cpg newCpg) {
+        cpg = newCpg;
+        notifyPlacement();
+    }
+
+    void unbindCpg(Cpg oldCpg) {
+        if (oldCpg.equals(cpg)) {
+            cpg = null;
+            notifyPlacement();
         }
     }
 
@@ -250,7 +309,10 @@ public final class SamComponent implements Sam {
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindQuorum(Quorum newQuorum) {
         quorumService = newQuorum;
-        tracks.put(newQuorum, newQuorum.track(state -> onLoop(() -> applyQuorum(state))));
+        tracks.put(newQuorum, newQuorum.track(state -> {
+            notifyPlacement();
+            onLoop(() -> applyQuorum(state));
+        }));
     }
 
     /** Unbinds the quorum service. Until another is bound, the node counts as not quorate. */
@@ -258,6 +320,7 @@ public final class SamComponent implements Sam {
         closeTrack(oldQuorum);
         if (oldQuorum.equals(quorumService)) {
             quorumService = null;
+            notifyPlacement();
             onLoop(() -> applyQuorum(QuorumState.UNDECIDED));
         }
     }
@@ -323,5 +386,15 @@ public final class SamComponent implements Sam {
     @Override
     public CompletableFuture<Void> markFailed(String name) {
         return loop.call(() -> supervisor().markFailed(name));
+    }
+
+    @Override
+    public CompletableFuture<Void> restart(String name) {
+        return loop.call(() -> supervisor().restart(name));
+    }
+
+    @Override
+    public CompletableFuture<Void> takeOver(String name) {
+        return loop.call(() -> supervision().singletons().takeOver(name));
     }
 }

@@ -1,6 +1,5 @@
 package carousel.service.sam.internal;
 
-import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ConfigurationSection;
@@ -8,11 +7,10 @@ import carousel.service.sam.internal.host.LocalHost;
 import carousel.service.sam.internal.host.LocalProbes;
 import carousel.service.sam.internal.io.ChildServer;
 import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.service.sam.internal.io.UserSockets;
+import carousel.service.sam.internal.singleton.PlacementSettings;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** A supervisor with its directory, socket and health probes. Use only on the supervisor's event loop. */
 final class Supervision {
@@ -20,13 +18,25 @@ final class Supervision {
     private final LocalProbes probes;
     private final Supervisor supervisor;
     private final ChildServer server;
+    private final UserSockets userSockets;
+    private final Singletons singletons;
 
     /** Prepares the directory and opens the socket for the applications. */
-    Supervision(Path directory, SupervisorLoop loop, Supplier<@Nullable Icmap> map, BooleanSupplier isQuorate)
-            throws IOException {
-        host = new LocalHost(directory);
+    Supervision(Path directory, Path runtimeDirectory, SupervisorLoop loop, NodeServices services) throws IOException {
+        host = new LocalHost(directory, runtimeDirectory);
         probes = new LocalProbes(host);
-        supervisor = new Supervisor(new SupervisorContext(loop, host, probes, map, isQuorate), host::javaCommand);
+        userSockets = new UserSockets(host, loop, this::supervisor);
+        supervisor = new Supervisor(
+                new SupervisorContext(
+                        loop,
+                        host,
+                        probes,
+                        services.map(),
+                        services.isQuorate(),
+                        userSockets,
+                        () -> singletons().applicationsChanged()),
+                host::javaCommand);
+        singletons = new Singletons(loop, supervisor, services);
         try {
             server = new ChildServer(host.directory(), loop, supervisor);
         } catch (IOException e) {
@@ -39,17 +49,24 @@ final class Supervision {
         return supervisor;
     }
 
+    Singletons singletons() {
+        return singletons;
+    }
+
     void configure(ClusterConfiguration configuration) {
         supervisor.configure(ConfigurationSection.read(configuration, host::javaCommand));
+        singletons.configure(PlacementSettings.of(configuration));
     }
 
     /** Rejects new connections of applications. */
     void closeSocket() {
         server.close();
+        userSockets.closeSockets();
     }
 
-    /** Stops the health probes. Call it after the event loop has stopped. */
-    void closeProbes() {
+    /** Stops the placement and the health probes. Call it after the event loop has stopped. */
+    void close() {
+        singletons.close();
         probes.close();
     }
 }

@@ -6,6 +6,7 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
+import carousel.api.sam.SingletonStatus;
 import carousel.service.sam.internal.application.ApplicationSnapshot;
 import carousel.service.sam.internal.application.Instance;
 import carousel.service.sam.internal.application.SupervisedApplication;
@@ -28,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,8 @@ final class Supervisor implements ChildAcceptor {
 
     /** The interval at which output files are checked for size. */
     private static final long TRIM_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final SingletonStatus UNPLACED = new SingletonStatus(0, 0, "The supervisor is starting.");
 
     private final SupervisorContext context;
     private final ApplicationKeys.JavaCommand java;
@@ -52,6 +56,8 @@ final class Supervisor implements ChildAcceptor {
 
     /** The error message for each rejected application in corosync.conf, by name. */
     private SortedMap<String, String> rejected = new TreeMap<>();
+
+    private Map<String, SingletonStatus> placement = Map.of();
 
     Supervisor(SupervisorContext context, ApplicationKeys.JavaCommand java) {
         this.context = context;
@@ -203,11 +209,26 @@ final class Supervisor implements ChildAcceptor {
         return find(name).stop();
     }
 
+    CompletableFuture<Void> restart(String name) {
+        SupervisedApplication application = find(name);
+        if (application.isStandby()) {
+            SingletonStatus singleton = placement.getOrDefault(name, UNPLACED);
+            throw new CorosyncException(
+                    CorosyncStatus.INVALID_PARAM,
+                    "The singleton " + name + " does not run on this node. "
+                            + (singleton.ownerNodeId() == 0
+                                    ? singleton.waitReason()
+                                    : "Restart it on node " + Integer.toUnsignedString(singleton.ownerNodeId()) + "."));
+        }
+        check(application.settings()); // before the stop, so that a missing program does not cause an outage
+        return application.restart();
+    }
+
     CompletableFuture<Void> markFailed(String name) {
         return find(name).markFailed();
     }
 
-    private SupervisedApplication find(String name) {
+    SupervisedApplication find(String name) {
         SupervisedApplication application = applications.get(name);
         if (application == null) {
             String reason = rejected.get(name);
@@ -227,7 +248,7 @@ final class Supervisor implements ChildAcceptor {
                 (name, reason) -> all.put(name, new ApplicationStatus(name, State.FAILED, 0, 0, 0, 0, reason)));
         applications.forEach((name, application) -> {
             String reason = rejected.get(name);
-            ApplicationStatus status = application.status();
+            ApplicationStatus status = application.status(placement.getOrDefault(name, UNPLACED));
             all.put(
                     name,
                     reason == null
@@ -237,6 +258,28 @@ final class Supervisor implements ChildAcceptor {
                                             + reason));
         });
         return List.copyOf(all.values());
+    }
+
+    // ---- singletons
+
+    List<SupervisedApplication> applications() {
+        return List.copyOf(applications.values());
+    }
+
+    Optional<SupervisedApplication> named(String name) {
+        return Optional.ofNullable(applications.get(name));
+    }
+
+    /** Returns whether an application is a singleton, or becomes one when it has stopped. */
+    boolean hasSingletons() {
+        return Stream.concat(
+                        applications.values().stream().map(SupervisedApplication::settings),
+                        successors.values().stream().flatMap(Optional::stream))
+                .anyMatch(Application::isSingleton);
+    }
+
+    void placementChanged(Map<String, SingletonStatus> statuses) {
+        placement = statuses;
     }
 
     // ---- external events

@@ -8,6 +8,8 @@ import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.host.Host;
 import carousel.service.sam.internal.host.Probes;
 import carousel.service.sam.internal.io.Child;
+import carousel.service.sam.internal.io.Endpoints;
+import carousel.service.sam.internal.singleton.Permit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A fake host with a manual clock. Signals take effect immediately. */
-final class FakeMachine implements Host, Probes {
+final class FakeMachine implements Host, Probes, Endpoints {
     final ManualLoop loop = new ManualLoop();
     final FakeIcmap map = new FakeIcmap();
 
@@ -50,7 +52,7 @@ final class FakeMachine implements Host, Probes {
     private long lastPid = 100;
 
     SupervisorContext context() {
-        return new SupervisorContext(loop, this, this, () -> map, () -> isQuorate);
+        return new SupervisorContext(loop, this, this, () -> map, () -> isQuorate, this, () -> {});
     }
 
     private FakeProcess start(Consumer<String> reader) {
@@ -97,7 +99,8 @@ final class FakeMachine implements Host, Probes {
     }
 
     @Override
-    public Process start(Application application, int instance, long guardId) throws IOException {
+    public Process start(Application application, int instance, long guardId, @Nullable Permit permit)
+            throws IOException {
         String problem = problems.get(application.name());
         if (problem != null) {
             throw new IOException(problem);
@@ -115,6 +118,16 @@ final class FakeMachine implements Host, Probes {
         FakeProcess guard = start(this::guardReads);
         guards.add(guard.pid());
         return guard;
+    }
+
+    @Override
+    public void open(Application application) {
+        // fake processes need no socket
+    }
+
+    @Override
+    public void remove(String name) {
+        // there is none
     }
 
     @Override

@@ -17,6 +17,7 @@ import carousel.service.sam.internal.host.LocalHost;
 import carousel.service.sam.internal.host.LocalProbes;
 import carousel.service.sam.internal.io.ChildServer;
 import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.service.sam.internal.io.UserSockets;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,7 +65,15 @@ class RealProcessesTest {
 
         Fixture() throws IOException {
             supervisor = new Supervisor(
-                    new SupervisorContext(loop, host, probes, () -> null, () -> isQuorate), host::javaCommand);
+                    new SupervisorContext(
+                            loop,
+                            host,
+                            probes,
+                            () -> null,
+                            () -> isQuorate,
+                            new UserSockets(host, loop, () -> fixture.supervisor),
+                            () -> {}),
+                    host::javaCommand);
             server = new ChildServer(host.directory(), loop, supervisor);
         }
 
@@ -77,7 +86,7 @@ class RealProcessesTest {
 
     @BeforeEach
     void start() throws IOException {
-        host = new LocalHost(directory.resolve("sam"));
+        host = new LocalHost(directory.resolve("sam"), directory.resolve("run"));
         fixture = new Fixture();
     }
 
@@ -438,7 +447,7 @@ class RealProcessesTest {
         for (String name : List.of(".guard.sh.new", ".carousel-sam-client.jar.new")) {
             Files.createDirectory(host.directory().resolve(name));
         }
-        assertEquals(host.directory(), new LocalHost(host.directory()).directory());
+        assertEquals(host.directory(), new LocalHost(host.directory(), directory).directory());
     }
 
     @Test

@@ -2,6 +2,7 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.host.Host;
+import carousel.service.sam.internal.singleton.Permit;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ final class SpareProcess {
             return;
         }
         try {
-            waiting = host.start(settings, number, guardId);
+            waiting = host.start(settings, number, guardId, null);
         } catch (IOException e) {
             waiting = null;
             LOG.warn("Cannot start the spare process of application {}: {}.", settings.name(), e.getMessage());
@@ -44,12 +45,12 @@ final class SpareProcess {
     }
 
     /** Starts the application's next instance, using the pre-started spare process if there is one. */
-    Process startInstance(int number, long guardId) throws IOException {
+    Process startInstance(int number, long guardId, @Nullable Permit permit) throws IOException {
         Process process = waiting;
         waiting = null;
         host.beginOutput(settings.name());
         if (process == null || !process.isAlive()) {
-            process = host.start(settings, number, guardId);
+            process = host.start(settings, number, guardId, permit);
         }
         if (settings.hasSpare()) {
             sendStartSignal(process);

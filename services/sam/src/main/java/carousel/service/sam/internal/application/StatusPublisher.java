@@ -78,6 +78,7 @@ final class StatusPublisher {
     void setState(State next) {
         state = next;
         publish(next);
+        context.stateChanged().run();
     }
 
     /** Refreshes the key {@code last_updated} after a message or a successful health check. */

@@ -9,7 +9,11 @@ import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
+import carousel.api.sam.SingletonStatus;
 import carousel.service.sam.internal.host.Guard;
+import carousel.service.sam.internal.singleton.Availability;
+import carousel.service.sam.internal.singleton.LocalState;
+import carousel.service.sam.internal.singleton.Permit;
 import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,6 +30,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class SupervisedApplication implements Instance.Owner {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
+    /** After this many consecutive failures, a singleton moves to another node. */
+    private static final int CRASH_LOOP_FAILURES = 3;
 
     private final Application settings;
     private final SupervisorContext context;
@@ -48,6 +55,11 @@ public final class SupervisedApplication implements Instance.Owner {
     /** Whether a start was requested while the instance was stopping. */
     private boolean restartRequested;
 
+    /** The right to run the current instance of a singleton. Each instance needs a new one. */
+    private @Nullable Permit permit;
+
+    private boolean isCrashLooping;
+
     public SupervisedApplication(Application settings, SupervisorContext context, ApplicationSnapshot snapshot) {
         this.settings = settings;
         this.context = context;
@@ -66,15 +78,19 @@ public final class SupervisedApplication implements Instance.Owner {
         return settings;
     }
 
-    public ApplicationStatus status() {
+    /** Returns the status. {@code placement} is used only for a singleton. */
+    public ApplicationStatus status(SingletonStatus placement) {
+        State state = statusPublisher.state();
         return new ApplicationStatus(
                 settings.name(),
-                statusPublisher.state(),
+                state == State.STANDBY && !context.isQuorate().getAsBoolean() ? State.WAITING_FOR_QUORUM : state,
                 lastNumber,
                 instance == null ? 0 : instance.process().pid(),
                 guards.pid(),
                 restarts,
-                lastFailure);
+                lastFailure,
+                settings.user(),
+                settings.isSingleton() ? placement : null);
     }
 
     // ---- requests and events
@@ -93,6 +109,13 @@ public final class SupervisedApplication implements Instance.Owner {
     /** Stops the application. The future completes when all its processes have exited. */
     public CompletableFuture<Void> stop() {
         return terminate(State.STOPPED, settings.stopTimeoutMillis());
+    }
+
+    /** Stops the application and starts it again. The future completes when the old processes have exited. */
+    public CompletableFuture<Void> restart() {
+        CompletableFuture<Void> stopped = stop();
+        start();
+        return stopped;
     }
 
     /** Stops the application with this timeout or the configured one, whichever is shorter. */
@@ -144,6 +167,65 @@ public final class SupervisedApplication implements Instance.Owner {
         return instance != null && instance.number() == number ? instance : null;
     }
 
+    // ---- singletons
+
+    /** Returns the fencing token of the current instance, or 0. */
+    public long fencingToken() {
+        return permit == null ? 0 : permit.token();
+    }
+
+    public boolean isStandby() {
+        return statusPublisher.state() == State.STANDBY;
+    }
+
+    public LocalState localState() {
+        if (instance != null) {
+            return new LocalState(permit == null ? Availability.UNCOORDINATED : Availability.BUSY, false);
+        }
+        Availability availability = switch (statusPublisher.state()) {
+            case STANDBY -> Availability.READY;
+            case STOPPED, FAILED -> Availability.UNAVAILABLE;
+            default -> {
+                if (!settings.isSingleton()) {
+                    yield Availability.UNCOORDINATED; // it will start by itself
+                }
+                yield isCrashLooping ? Availability.UNAVAILABLE : Availability.BUSY;
+            }
+        };
+        return new LocalState(availability, isCrashLooping);
+    }
+
+    /** Starts an instance of a singleton, unless the application has left the standby state meanwhile. */
+    public void granted(Permit next) {
+        if (isStandby() && !next.isExpired()) {
+            permit = next;
+            isCrashLooping = false;
+            launch();
+        }
+    }
+
+    /** Stops the instance of a singleton within the timeout. This is not a failure, so the node stays a candidate. */
+    public void revoked(long timeoutMillis) {
+        if (permit != null) {
+            boolean staysCandidate = stateAfter == null || restartRequested;
+            stopSingleton(staysCandidate ? null : stateAfter, Math.min(timeoutMillis, settings.stopTimeoutMillis()));
+        }
+    }
+
+    private void stopSingleton(@Nullable State requested, long timeoutMillis) {
+        Futures.logFailureAtDebug(
+                terminate(requested == null ? State.STANDBY : requested, timeoutMillis),
+                LOG,
+                "Stopping " + settings.name());
+    }
+
+    private void closePermit() {
+        if (permit != null) {
+            permit.close();
+            permit = null;
+        }
+    }
+
     // ---- handover between supervisors
 
     /** Releases the instance and its guard without stopping them. This object must not be used afterwards. */
@@ -186,7 +268,10 @@ public final class SupervisedApplication implements Instance.Owner {
             Instance running = new Instance(settings, context, process, lastNumber, resumedGuard, this);
             instance = running;
             running.resume(snapshot.isMonitored());
-            if (after != null) {
+            reopenEndpoint();
+            if (settings.isSingleton()) {
+                stopSingleton(after, 0); // its permit ended with the previous supervisor
+            } else if (after != null) {
                 Futures.logFailureAtDebug(
                         terminate(after, settings.stopTimeoutMillis()), LOG, "Stopping " + settings.name());
             }
@@ -202,6 +287,14 @@ public final class SupervisedApplication implements Instance.Owner {
         }
     }
 
+    private void reopenEndpoint() {
+        try {
+            context.endpoints().open(settings);
+        } catch (IOException e) {
+            LOG.error("Application {} cannot reconnect to its supervisor: {}.", settings.name(), e.getMessage());
+        }
+    }
+
     // ---- instances
 
     private void relaunch() {
@@ -210,6 +303,10 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     private void launch() {
+        if (settings.isSingleton() && permit == null) {
+            statusPublisher.setState(State.STANDBY);
+            return;
+        }
         try {
             Guard guard = guards.getOrStart();
             statusPublisher.registered(guard.pid());
@@ -219,13 +316,18 @@ public final class SupervisedApplication implements Instance.Owner {
                 statusPublisher.setState(State.WAITING_FOR_QUORUM);
                 return;
             }
-            Process process = spare.startInstance(lastNumber + 1, guard.pid());
+            context.endpoints().open(settings);
+            Process process = spare.startInstance(lastNumber + 1, guard.pid(), permit);
+            if (permit != null) {
+                permit.onExpiry(() -> guard.killAll(process));
+            }
             lastNumber++;
             statusPublisher.setState(State.STARTING);
             Instance next = new Instance(settings, context, process, lastNumber, guard, this);
             instance = next;
             next.started();
         } catch (IOException e) {
+            closePermit();
             String reason = "cannot be started: " + e.getMessage();
             LOG.warn("{} {}.", settings.name(), reason);
             // An immediate retry would fail for the same reason.
@@ -251,6 +353,7 @@ public final class SupervisedApplication implements Instance.Owner {
         }
         instance = null;
         ended.detach();
+        closePermit();
         guards.instanceExited(ended.process());
         int leftovers = context.host().killLeftovers(settings.name(), spare.pid());
         if (leftovers > 0) {
@@ -285,6 +388,7 @@ public final class SupervisedApplication implements Instance.Owner {
     private void failed(String reason, long ranMillis, boolean isFinal, long minDelayMillis) {
         lastFailure = reason;
         failures.add(ranMillis);
+        isCrashLooping = failures.count() >= CRASH_LOOP_FAILURES;
         if (settings.recovery() == Recovery.QUIT || isFinal || failures.isOverLimit()) {
             becomeIdle(State.FAILED);
             return;
@@ -303,6 +407,7 @@ public final class SupervisedApplication implements Instance.Owner {
         statusPublisher.setState(next);
         spare.kill();
         guards.stop();
+        context.endpoints().remove(settings.name());
     }
 
     // ---- callbacks from the instance

@@ -4,6 +4,7 @@ import carousel.api.cmap.Icmap;
 import carousel.api.loop.EventLoop;
 import carousel.service.sam.internal.host.Host;
 import carousel.service.sam.internal.host.Probes;
+import carousel.service.sam.internal.io.Endpoints;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,17 @@ import org.jspecify.annotations.Nullable;
  * @param loop the supervisor's event loop
  * @param map supplies the configuration map, or null while it is unavailable
  * @param isQuorate supplies whether the node is quorate
+ * @param endpoints the sockets of applications that run as another user
+ * @param stateChanged called whenever the state of an application has changed
  */
 public record SupervisorContext(
-        EventLoop loop, Host host, Probes probes, Supplier<@Nullable Icmap> map, BooleanSupplier isQuorate) {
+        EventLoop loop,
+        Host host,
+        Probes probes,
+        Supplier<@Nullable Icmap> map,
+        BooleanSupplier isQuorate,
+        Endpoints endpoints,
+        Runnable stateChanged) {
     /** Passes a task from another thread to the event loop. Drops it if the event loop has stopped. */
     public void onLoop(Runnable task) {
         loop.tryExecute(task);

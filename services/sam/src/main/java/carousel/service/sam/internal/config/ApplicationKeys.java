@@ -118,6 +118,13 @@ public final class ApplicationKeys {
                 "final_statuses",
                 restarts.finalStatuses().stream().sorted().map(String::valueOf).collect(Collectors.joining(" ")));
         keys.put("spare", application.hasSpare() ? "yes" : "no");
+        if (!application.user().isEmpty()) {
+            keys.put("user", application.user());
+        }
+        if (!application.group().isEmpty()) {
+            keys.put("group", application.group());
+        }
+        keys.put("singleton", application.isSingleton() ? "yes" : "no");
         return keys;
     }
 
@@ -155,12 +162,49 @@ public final class ApplicationKeys {
                 number("start_timeout", 0, 0, MAX_MILLIS),
                 Recovery.valueOf(
                         choice("recovery", "restart", "restart", "quit").toUpperCase(Locale.ROOT)),
-                flag("quorum"),
+                flag("quorum") && !isSingleton(), // for a singleton, losing quorum is not a failure
                 flag("cmap"),
                 signal(),
                 number("stop_timeout", Application.STOP_TIMEOUT_MILLIS, 1, MAX_MILLIS),
                 restarts(),
-                hasSpare());
+                hasSpare(),
+                account("user"),
+                account("group"),
+                isSingleton());
+    }
+
+    private String account(String key) {
+        rejectOtherCase(key);
+        String value = keys.get(key);
+        if (value == null) {
+            return "";
+        }
+        if (!value.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@$-]{0,255}")) {
+            throw new IllegalArgumentException("its " + key + " is \"" + value + "\", expected a name or a numeric id");
+        }
+        if (!keys.containsKey("user")) {
+            throw new IllegalArgumentException("the key group requires the key user");
+        }
+        return value;
+    }
+
+    private boolean isSingleton() {
+        rejectOtherCase("singleton");
+        boolean isSingleton = flag("singleton");
+        if (isSingleton && flag("spare")) {
+            throw new IllegalArgumentException(
+                    "a singleton cannot have a spare, which would start without a fencing token; remove spare");
+        }
+        return isSingleton;
+    }
+
+    /** Unknown keys cause only a warning, but ignoring this one would run the application as root or on all nodes. */
+    private void rejectOtherCase(String key) {
+        for (String written : keys.keySet()) {
+            if (written.equalsIgnoreCase(key) && !written.equals(key)) {
+                throw new IllegalArgumentException("its key " + written + " must be written as " + key);
+            }
+        }
     }
 
     private boolean hasSpare() {

@@ -39,7 +39,7 @@ public final class ConfigurationSection {
                 if (!names.add(name)) {
                     throw new IllegalArgumentException("another application has the same name");
                 }
-                if (application.needsQuorum() && !hasQuorum) {
+                if ((application.needsQuorum() || application.isSingleton()) && !hasQuorum) {
                     throw new IllegalArgumentException(
                             "it requires quorum, but no quorum provider is configured; set quorum.provider to corosync_votequorum");
                 }

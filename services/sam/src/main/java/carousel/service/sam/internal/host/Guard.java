@@ -23,6 +23,12 @@ public record Guard(Process process) {
         write(signal + " " + instance.pid());
     }
 
+    /** Kills an instance and all its descendants, even if the guard has died. Thread-safe. */
+    public void killAll(Process instance) {
+        write("all " + instance.pid());
+        instance.destroyForcibly();
+    }
+
     /** Passes the guard a newly started application process, which the guard must terminate if the node dies. */
     public void guard(Process instance) {
         write("group " + instance.pid());

@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.sam.Application;
+import carousel.service.sam.internal.singleton.Permit;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -20,9 +21,10 @@ public interface Host {
      * process waits for a line on its standard input before it begins its work.
      *
      * @param guardId the pid of the application's guard process, which also terminates any child processes
+     * @param permit the right to run a singleton; null for other applications
      * @throws IOException with the reason if the application cannot be started
      */
-    Process start(Application application, int instance, long guardId) throws IOException;
+    Process start(Application application, int instance, long guardId, @Nullable Permit permit) throws IOException;
 
     /** Starts a guard process, which kills the application if the node dies. {@link Guard} controls that process. */
     Process startGuard(String name) throws IOException;

@@ -4,11 +4,13 @@ import carousel.api.process.ChildProcesses;
 import carousel.api.process.DaemonThreads;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
+import carousel.service.sam.internal.singleton.Permit;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -17,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -33,6 +37,7 @@ public final class LocalHost implements Host {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String DIRECTORY_VARIABLE = "CAROUSEL_SAM";
     private static final String INSTANCE_VARIABLE = "CAROUSEL_SAM_INSTANCE";
+    private static final String TOKEN_VARIABLE = "CAROUSEL_SAM_FENCING_TOKEN";
 
     /** The variable that identifies all descendants of an application, even outside its process group. */
     private static final String GUARD_VARIABLE = "CAROUSEL_SAM_GUARD";
@@ -59,6 +64,11 @@ public final class LocalHost implements Host {
     private final String directoryId;
 
     private final Path java;
+    private final Path runtimeDirectory;
+    private final boolean isRoot;
+
+    /** The accounts by user and group, so that health checks and automatic restarts need no lookup. */
+    private final Map<List<String>, Account> accounts = new ConcurrentHashMap<>();
 
     /** The offset in each application's output file at which the output of its latest instance begins. */
     private final Map<String, Long> outputOffsets = new ConcurrentHashMap<>();
@@ -71,7 +81,9 @@ public final class LocalHost implements Host {
             0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("carousel-sam-output"));
 
     /** Creates the directory, accessible only to the node's user, and unpacks the guard and the client library. */
-    public LocalHost(Path directory) throws IOException {
+    public LocalHost(Path directory, Path runtimeDirectory) throws IOException {
+        this.runtimeDirectory = runtimeDirectory;
+        this.isRoot = Account.isNodeRoot();
         this.directory = directory.toAbsolutePath();
         this.java = Path.of(System.getProperty("java.home"), "bin", "java");
         Files.createDirectories(this.directory);
@@ -107,7 +119,7 @@ public final class LocalHost implements Host {
 
     /** Returns a command that runs a main class on the node's Java, with the client library on the class path. */
     public List<String> javaCommand(String mainClass, String classPath, List<String> options) {
-        String client = directory.resolve(CLIENT).toString();
+        String client = clientLibrary().toString();
         List<String> arguments = new ArrayList<>(List.of(java.toString()));
         arguments.addAll(options);
         arguments.addAll(
@@ -124,11 +136,25 @@ public final class LocalHost implements Host {
 
     private Path workingDirectory(Application application) {
         Path given = application.workingDirectory();
-        return given == null ? directory.resolve(application.name()) : given;
+        if (given != null) {
+            return given;
+        }
+        return application.user().isEmpty() ? directory.resolve(application.name()) : Path.of("/");
     }
 
     @Override
     public @Nullable String problem(Application application) {
+        if (!application.user().isEmpty()) {
+            try {
+                lookUpAccount(application);
+            } catch (IOException e) {
+                return String.valueOf(e.getMessage());
+            }
+        }
+        return commandProblem(application);
+    }
+
+    private @Nullable String commandProblem(Application application) {
         if (!isEncodable(application, PROCESS_ENCODING)) {
             return "its settings contain characters that the node's encoding " + PROCESS_ENCODING + " cannot"
                     + " represent; start the node with LC_ALL=C.UTF-8";
@@ -169,8 +195,10 @@ public final class LocalHost implements Host {
             }
             return Files.isExecutable(file) ? null : "the file " + file + " is not executable";
         }
-        String path =
-                application.environment().getOrDefault("PATH", System.getenv().getOrDefault("PATH", ""));
+        String path = application
+                .environment()
+                .getOrDefault(
+                        "PATH", application.user().isEmpty() ? System.getenv().getOrDefault("PATH", "") : Account.PATH);
         for (String pathEntry : path.split(File.pathSeparator, -1)) {
             Path file = workingDirectory(application).resolve(pathEntry).resolve(program);
             if (Files.isRegularFile(file) && Files.isExecutable(file)) {
@@ -182,8 +210,9 @@ public final class LocalHost implements Host {
     }
 
     @Override
-    public Process start(Application application, int instance, long guardId) throws IOException {
-        String problem = problem(application); // the program may have been removed since the last check
+    public Process start(Application application, int instance, long guardId, @Nullable Permit permit)
+            throws IOException {
+        String problem = commandProblem(application); // the program may have been removed since the last check
         if (problem != null) {
             throw new IOException(problem);
         }
@@ -203,6 +232,15 @@ public final class LocalHost implements Host {
             builder.redirectInput(ProcessBuilder.Redirect.PIPE);
         }
         builder.environment().put(INSTANCE_VARIABLE, Integer.toString(instance));
+        if (switchesUser(application)) {
+            output(name).giveTo(account(application));
+        }
+        if (permit != null) {
+            if (permit.isExpired()) {
+                throw new IOException("this node lost the singleton while it was preparing the start");
+            }
+            builder.environment().put(TOKEN_VARIABLE, Long.toString(permit.token()));
+        }
         return builder.start();
     }
 
@@ -212,22 +250,68 @@ public final class LocalHost implements Host {
     }
 
     /** Prepares a command that runs in the application's directory and is killed with the application. Thread-safe. */
-    ProcessBuilder command(Application application, List<String> arguments, long guardId) {
-        List<String> command = new ArrayList<>(List.of("setsid")); // a new process group whose id is the pid
-        command.addAll(arguments);
-        ProcessBuilder builder = ChildProcesses.builder(command)
+    ProcessBuilder command(Application application, List<String> arguments, long guardId) throws IOException {
+        // setsid makes a new process group whose id is the pid.
+        ProcessBuilder builder = ChildProcesses.builder(List.of("setsid"))
                 .directory(workingDirectory(application).toFile())
                 .redirectInput(new File("/dev/null"));
-        Map<String, String> environment = builder.environment();
+        Map<String, String> variables = new TreeMap<>(application.environment());
+        variables.keySet().removeAll(Set.of(DIRECTORY_VARIABLE, GUARD_VARIABLE, INSTANCE_VARIABLE, TOKEN_VARIABLE));
         if (arguments.get(0).equals(java.toString())
-                && LOCALE_VARIABLES.stream().noneMatch(application.environment()::containsKey)) {
-            useLocaleOfNode(environment);
+                && LOCALE_VARIABLES.stream().noneMatch(variables::containsKey)) {
+            useLocaleOfNode(variables);
         }
-        environment.putAll(application.environment());
-        environment.put(
-                DIRECTORY_VARIABLE, directory.resolve(application.name()).toString());
-        environment.put(GUARD_VARIABLE, mark(application.name()) + guardId);
+        Path shared = switchesUser(application) ? runtimeDirectory(application.name()) : directory;
+        if (application.user().isEmpty()) {
+            builder.command().addAll(arguments);
+            builder.environment().putAll(variables);
+        } else {
+            Account account = account(application);
+            if (isRoot) {
+                builder.command().addAll(account.switchCommand());
+            }
+            String client = shared.resolve(CLIENT).toString();
+            account.appendCommand(
+                    builder,
+                    variables,
+                    arguments.stream()
+                            .map(argument -> argument.replace(clientLibrary().toString(), client))
+                            .toList());
+        }
+        builder.environment()
+                .put(DIRECTORY_VARIABLE, shared.resolve(application.name()).toString());
+        builder.environment().put(GUARD_VARIABLE, mark(application.name()) + guardId);
         return builder;
+    }
+
+    /** Returns whether the application runs as a user who cannot enter the state directory. */
+    public boolean switchesUser(Application application) {
+        return isRoot && !application.user().isEmpty();
+    }
+
+    /** Returns the directory for the socket of such an application. Its name is short, and unique on the machine. */
+    public Path runtimeDirectory(String name) {
+        return runtimeDirectory.resolve(UUID.nameUUIDFromBytes(mark(name).getBytes(StandardCharsets.UTF_8))
+                .toString());
+    }
+
+    public Path clientLibrary() {
+        return directory.resolve(CLIENT);
+    }
+
+    /** Returns the account of an application that has a user. Thread-safe. */
+    public Account account(Application application) throws IOException {
+        Account known = accounts.get(List.of(application.user(), application.group()));
+        return known == null ? lookUpAccount(application) : known;
+    }
+
+    private Account lookUpAccount(Application application) throws IOException {
+        Account account = Account.find(application.user(), application.group());
+        if (!isRoot && !account.isOfNode()) {
+            throw new IOException("it must run as another user or group, which requires a node that runs as root");
+        }
+        accounts.put(List.of(application.user(), application.group()), account);
+        return account;
     }
 
     /** Passes the node's locale to a Java application, so that it decodes its arguments as the node encoded them. */

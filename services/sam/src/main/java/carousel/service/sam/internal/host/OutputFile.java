@@ -26,6 +26,13 @@ public record OutputFile(Path path) {
         return path.toFile().length();
     }
 
+    /** Lets a user reopen the file as {@code /dev/stdout}. Its directory stays closed to that user. */
+    void giveTo(Account account) throws IOException {
+        FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
+                .close();
+        Files.setAttribute(path, "unix:uid", account.userId());
+    }
+
     /** Returns the last few lines after the given offset, for the log. */
     public List<String> lastLines(long beginBytes) {
         try {

@@ -10,6 +10,9 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,11 +29,13 @@ public final class ChildServer implements AutoCloseable {
     private final ChildAcceptor children;
     private final ServerSocketChannel server;
     private final Path socket;
+    private final List<SocketChannel> connections = new ArrayList<>();
+    private int maxConnections = Integer.MAX_VALUE;
 
     /** Whether the socket is in a temporary directory, because its usual path would be too long. */
     private final boolean usesTemporaryDirectory;
 
-    /** Opens the socket. The directory must be private: any process that can connect can act as an application. */
+    /** Opens the socket. Use a private directory or {@link #restrictTo}, because connections are trusted. */
     public ChildServer(Path directory, SupervisorLoop loop, ChildAcceptor children) throws IOException {
         this.loop = loop;
         this.children = children;
@@ -51,10 +56,25 @@ public final class ChildServer implements AutoCloseable {
         }
     }
 
+    /** Admits only root and this user. Call it on the event loop, in the task that opened the socket. */
+    void restrictTo(int userId, int connectionLimit) throws IOException {
+        maxConnections = connectionLimit;
+        Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
+        Files.setAttribute(socket, "unix:uid", userId);
+        for (SocketChannel early = server.accept(); early != null; early = server.accept()) {
+            early.close(); // a wide umask may have admitted any user until now; the client library reconnects
+        }
+        Files.setPosixFilePermissions(socket.resolveSibling(ADDRESS), PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
     private void accept() {
         try {
             SocketChannel channel = server.accept();
-            if (channel != null) {
+            connections.removeIf(connection -> !connection.isOpen());
+            if (channel != null && connections.size() >= maxConnections) {
+                channel.close();
+            } else if (channel != null) {
+                connections.add(channel);
                 new ChildConnection(channel, loop, children);
             }
         } catch (IOException e) {

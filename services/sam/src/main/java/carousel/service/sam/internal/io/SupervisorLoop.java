@@ -33,7 +33,7 @@ public final class SupervisorLoop implements EventLoop {
     }
 
     private final Selector selector;
-    private final Thread thread = DaemonThreads.named("carousel-sam").newThread(this::run);
+    private final Thread thread;
 
     /** Guarded by itself, as is {@link #closed}. */
     private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -76,6 +76,11 @@ public final class SupervisorLoop implements EventLoop {
     }
 
     public SupervisorLoop() throws IOException {
+        this("carousel-sam");
+    }
+
+    public SupervisorLoop(String threadName) throws IOException {
+        thread = DaemonThreads.named(threadName).newThread(this::run);
         selector = Selector.open();
         thread.start();
     }

@@ -69,6 +69,6 @@ class SecretsTest {
     void missingProgramDoesNotRevealThePathOfTheEnvironment(@TempDir Path directory) throws IOException {
         assertEquals(
                 "there is no program program in the PATH of its environment",
-                new LocalHost(directory).problem(parse(Map.of("environment.PATH", "/hunter2"))));
+                new LocalHost(directory, directory).problem(parse(Map.of("environment.PATH", "/hunter2"))));
     }
 }

@@ -1,0 +1,222 @@
+package carousel.service.sam.internal;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.api.sam.SingletonStatus;
+import carousel.service.sam.internal.application.SupervisedApplication;
+import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.service.sam.internal.singleton.Availability;
+import carousel.service.sam.internal.singleton.LocalState;
+import carousel.service.sam.internal.singleton.Permit;
+import carousel.service.sam.internal.singleton.PlacementService;
+import carousel.service.sam.internal.singleton.PlacementSettings;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the supervisor to the placement, which has its own thread. That thread starts with the first singleton. Use
+ * only on the supervisor's event loop, unless a method states otherwise.
+ */
+final class Singletons {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
+    /** How long a stopping node waits for a successor, in addition to the stop timeout. */
+    private static final long SUCCESSOR_TIMEOUT_MILLIS = 1000;
+
+    /** A singleton that has no owner for a shorter time is being restarted or moved, which is not worth a log line. */
+    private static final long VACANCY_LOG_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private record Running(SupervisorLoop loop, PlacementService service) {}
+
+    private final EventLoop loop;
+    private final Supervisor supervisor;
+    private final NodeServices services;
+    private final LoopTimer vacancyLog;
+    private final Set<Long> grantedTokens = new HashSet<>();
+    private final Map<String, SingletonStatus> logged = new HashMap<>();
+    private Map<String, SingletonStatus> statuses = Map.of();
+    private @Nullable PlacementSettings settings;
+    private boolean isPublishing;
+    private volatile @Nullable Running running;
+    private volatile boolean isLeaving;
+
+    Singletons(EventLoop loop, Supervisor supervisor, NodeServices services) {
+        this.loop = loop;
+        this.supervisor = supervisor;
+        this.services = services;
+        vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
+    }
+
+    void configure(PlacementSettings next) {
+        settings = next;
+        Running present = running;
+        if (present != null) {
+            present.service().configure(next);
+        }
+        applicationsChanged();
+    }
+
+    /** Notifies the placement after the current task, so that it does not take the middle of a restart for a stop. */
+    void applicationsChanged() {
+        if (!isPublishing) {
+            isPublishing = true;
+            loop.tryExecute(this::publish);
+        }
+    }
+
+    private void publish() {
+        isPublishing = false;
+        if (running == null && settings != null && !isLeaving && supervisor.hasSingletons()) {
+            start(settings);
+        }
+        Running present = running;
+        if (present != null) {
+            Set<Long> returned = new HashSet<>(grantedTokens);
+            supervisor.applications().forEach(application -> returned.remove(application.fencingToken()));
+            grantedTokens.removeAll(returned);
+            present.service().localChanged(localStates(), returned);
+        }
+    }
+
+    private Map<String, LocalState> localStates() {
+        Map<String, LocalState> states = new HashMap<>();
+        for (SupervisedApplication application : supervisor.applications()) {
+            LocalState state = application.localState();
+            if (application.settings().isSingleton() || state.availability() == Availability.UNCOORDINATED) {
+                states.put(application.settings().name(), state);
+            }
+        }
+        return states;
+    }
+
+    private void start(PlacementSettings initial) {
+        try {
+            SupervisorLoop own = new SupervisorLoop("carousel-sam-placement");
+            PlacementService service = new PlacementService(
+                    own, initial, services.quorum(), services.highestToken().get(), new Decisions());
+            // The very first report must list the instances that are still running without "singleton".
+            service.localChanged(localStates(), Set.of());
+            running = new Running(own, service);
+            servicesChanged();
+        } catch (IOException e) {
+            LOG.error("This node cannot run singletons: {}. Restart the bundle carousel.service.sam.", e.toString());
+        }
+    }
+
+    /** Returns whether this node takes part in the placement. Thread-safe. */
+    boolean isActive() {
+        return running != null;
+    }
+
+    /** Applies a change of the quorum or of the cpg service. Thread-safe. */
+    void servicesChanged() {
+        Running present = running;
+        if (present != null) {
+            present.service().refresh(services.cpg());
+        }
+    }
+
+    CompletableFuture<Void> takeOver(String name) {
+        boolean isSingleton = supervisor.find(name).settings().isSingleton();
+        Running present = running;
+        CompletableFuture<Boolean> accepted = present != null && isSingleton
+                ? present.service().takeOver(name)
+                : CompletableFuture.completedFuture(false);
+        return accepted.thenAccept(isAccepted -> {
+            if (!isAccepted) {
+                throw new CorosyncException(
+                        CorosyncStatus.INVALID_PARAM,
+                        "The application " + name
+                                + " does not wait for a takeover. Only a singleton does, on a quorate node that is alone in a two_node cluster.");
+            }
+            LOG.warn("Taking over singleton {}, because an operator confirmed that the other node is down.", name);
+        });
+    }
+
+    /** Moves all singletons to other nodes, and waits for that. Call it on another thread. Repeated calls do nothing. */
+    void handOver(long stopTimeoutMillis) {
+        boolean isRepeated = isLeaving;
+        isLeaving = true;
+        Running present = running;
+        if (present == null || isRepeated) {
+            return;
+        }
+        try {
+            present.service()
+                    .handOver(stopTimeoutMillis)
+                    .get(stopTimeoutMillis + SUCCESSOR_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("Some singletons were not handed over in time. Other nodes start them after the takeover delay.");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Stops the placement. Call it after the supervisor's event loop has stopped. */
+    void close() {
+        Running present = running;
+        if (present != null) {
+            present.service().close();
+            present.loop().close(() -> {});
+        }
+    }
+
+    private void log(String name, SingletonStatus status) {
+        if (status.equals(logged.put(name, status)) || isLeaving) {
+            return;
+        }
+        if (status.ownerNodeId() == 0) {
+            LOG.warn("Singleton {} runs on no reachable node. {}", name, status.waitReason());
+        } else {
+            LOG.info(
+                    "Node {} runs singleton {} with fencing token {}.",
+                    Integer.toUnsignedString(status.ownerNodeId()),
+                    name,
+                    status.fencingToken());
+        }
+    }
+
+    /** Moves the placement's calls to the supervisor's event loop. */
+    private final class Decisions implements PlacementService.Listener {
+        @Override
+        public void granted(String name, Permit permit) {
+            loop.tryExecute(() -> {
+                grantedTokens.add(permit.token());
+                applicationsChanged(); // returns the token unless the application takes it
+                supervisor.named(name).ifPresent(application -> application.granted(permit));
+            });
+        }
+
+        @Override
+        public void revoked(String name, long timeoutMillis) {
+            loop.tryExecute(() -> supervisor.named(name).ifPresent(application -> application.revoked(timeoutMillis)));
+        }
+
+        @Override
+        public void statusChanged(Map<String, SingletonStatus> now) {
+            loop.tryExecute(() -> {
+                statuses = now;
+                supervisor.placementChanged(now);
+                logged.keySet().retainAll(now.keySet());
+                now.forEach((name, status) -> {
+                    if (status.ownerNodeId() != 0) {
+                        log(name, status);
+                    }
+                });
+                vacancyLog.start(VACANCY_LOG_NANOS);
+            });
+        }
+    }
+}

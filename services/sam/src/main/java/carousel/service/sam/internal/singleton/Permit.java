@@ -1,0 +1,48 @@
+package carousel.service.sam.internal.singleton;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The right to run one instance of a singleton. It lets the placement kill the instance without the supervisor's event
+ * loop, which may be waiting for a disk. Thread-safe.
+ */
+public final class Permit {
+    private final long token;
+    private @Nullable Runnable kill;
+    private boolean isExpired;
+
+    public Permit(long token) {
+        this.token = token;
+    }
+
+    /** Returns the instance's fencing token. */
+    public long token() {
+        return token;
+    }
+
+    public synchronized boolean isExpired() {
+        return isExpired;
+    }
+
+    /** Sets the action that kills the instance. Runs it now if the permit expired while the process was starting. */
+    public synchronized void onExpiry(Runnable action) {
+        kill = action;
+        if (isExpired) {
+            action.run();
+        }
+    }
+
+    /** Kills the instance, and forbids a start. */
+    public synchronized void expire() {
+        isExpired = true;
+        if (kill != null) {
+            kill.run();
+        }
+    }
+
+    /** Ends the permit after its instance has exited, so that a later expiry cannot kill the next instance. */
+    public synchronized void close() {
+        kill = null;
+        isExpired = true;
+    }
+}

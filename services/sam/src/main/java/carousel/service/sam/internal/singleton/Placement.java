@@ -1,0 +1,403 @@
+package carousel.service.sam.internal.singleton;
+
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.api.quorum.QuorumState;
+import carousel.api.sam.SingletonStatus;
+import carousel.service.sam.internal.singleton.Report.Claim;
+import carousel.service.sam.internal.singleton.Report.Entry;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when this node starts and stops its singletons. It is deterministic, and is used on one event loop.
+ *
+ * <p>Three rules exclude a second instance:
+ *
+ * <ol>
+ *   <li>A node starts an instance only when every group member has acknowledged its claim in a report that has no claim
+ *       to the same application. It keeps the claim until the processes have exited.
+ *   <li>A node that loses quorum or the group stops its instances within a fixed time.
+ *   <li>While any node is absent from the group, a member acknowledges nothing until the takeover delay has passed
+ *       since the last change of ring, quorum or group.
+ * </ol>
+ *
+ * <p>The order of messages alone would not be enough, because each side of a new partition may deliver its own claim.
+ */
+final class Placement {
+    /** The effects of the placement. An implementation must not call back before it returns. */
+    interface Actions {
+        /** Multicasts to all members, including this node. */
+        void send(Report report);
+
+        /** Starts an instance. The token must come back through {@link #localChanged}, even if nothing starts. */
+        void start(String name, long token);
+
+        /** Stops the instance, and kills it after the timeout. A repeated call has a shorter timeout. */
+        void stop(String name, long token, long timeoutMillis, String reason);
+
+        /** Signals that {@link #statuses} or {@link #isHandedOver} may have changed. */
+        void updated();
+    }
+
+    /** The order in which candidates get an application. The node that gave up longest ago tries next. */
+    private static final Comparator<Map.Entry<Integer, Entry>> PREFERENCE = Comparator.comparing(
+                    (Map.Entry<Integer, Entry> node) -> !node.getValue().isIncumbent())
+            .thenComparingLong(node -> node.getValue().crashLoopToken())
+            .thenComparing(Map.Entry::getKey, Integer::compareUnsigned);
+
+    /** One application on this node. {@link Entry} describes the tokens. */
+    private static final class Slot {
+        LocalState local = LocalState.ABSENT;
+        long claimToken;
+        boolean isStarted;
+        long newestToken;
+        boolean isIncumbent;
+        long crashLoopToken;
+        long stopTimeoutMillis = Long.MAX_VALUE;
+
+        /** Whether the other node of a two-node cluster cannot start an instance alone. At most one node has this. */
+        boolean mayStartAlone;
+    }
+
+    private final Actions actions;
+    private final FencingTokens tokens;
+    private final LoopTimer takeoverDelay;
+    private final SortedMap<String, Slot> slots = new TreeMap<>();
+    private final Map<Integer, Report> reports = new TreeMap<>();
+
+    /** The nodes that may have an instance. A node that was removed from the nodelist stays for the takeover delay. */
+    private final Set<Integer> possibleOwners = new TreeSet<>();
+
+    private PlacementSettings settings;
+    private QuorumState quorum = QuorumState.UNDECIDED;
+    private Set<Integer> members = Set.of();
+    private @Nullable Report sent;
+    private boolean isLeaving;
+
+    Placement(PlacementSettings settings, EventLoop loop, FencingTokens tokens, Actions actions) {
+        this.settings = settings;
+        this.tokens = tokens;
+        this.actions = actions;
+        takeoverDelay = loop.newTimer(this::takeoverDelayPassed);
+    }
+
+    // ---- events
+
+    void configure(PlacementSettings next) {
+        if (!next.equals(settings)) {
+            settings = next;
+            viewChanged();
+        }
+    }
+
+    void quorumChanged(QuorumState next) {
+        if (!next.equals(quorum)) {
+            quorum = next;
+            tokens.observeRing(next.ring());
+            viewChanged();
+        }
+    }
+
+    /** Applies a change of the group. {@code now} lacks this node if it has left. */
+    void groupChanged(Set<Integer> now, Set<Integer> joined) {
+        members = now.contains(settings.nodeId()) ? now : Set.of();
+        reports.keySet().retainAll(members);
+        reports.keySet().removeAll(joined);
+        viewChanged();
+    }
+
+    private void viewChanged() {
+        addPossibleOwners();
+        takeoverDelay.start(TimeUnit.MILLISECONDS.toNanos(settings.takeoverDelayMillis()));
+        for (Slot slot : slots.values()) {
+            if (!slot.isStarted) {
+                slot.claimToken = 0; // its acknowledgements are out of date
+            }
+        }
+        resend();
+    }
+
+    private void addPossibleOwners() {
+        possibleOwners.addAll(settings.nodeIds());
+        possibleOwners.addAll(quorum.members());
+        possibleOwners.addAll(members);
+    }
+
+    private void takeoverDelayPassed() {
+        possibleOwners.clear();
+        addPossibleOwners();
+        update();
+    }
+
+    /** Sends this node's report even if it is unchanged. */
+    void resend() {
+        sent = null;
+        update();
+    }
+
+    void delivered(int nodeId, Report report) {
+        if (members.contains(nodeId)) {
+            reports.put(nodeId, report);
+            tokens.observe(report.highestToken());
+            update();
+        }
+    }
+
+    /** Handles a message that cannot be decoded. It may contain a claim, so nothing starts until the next report. */
+    void unreadable(int nodeId) {
+        reports.remove(nodeId);
+        update();
+    }
+
+    /** Applies the state of this node's applications, and the tokens whose instances have exited or never started. */
+    void localChanged(Map<String, LocalState> states, Set<Long> returnedTokens) {
+        states.keySet().forEach(name -> slots.putIfAbsent(name, new Slot()));
+        slots.forEach((name, slot) -> {
+            slot.local = states.getOrDefault(name, LocalState.ABSENT);
+            if (returnedTokens.contains(slot.claimToken)) {
+                if (slot.local.isCrashLooping()) {
+                    slot.crashLoopToken = slot.claimToken;
+                    slot.isIncumbent = false;
+                }
+                slot.claimToken = 0;
+                slot.isStarted = false;
+                slot.stopTimeoutMillis = Long.MAX_VALUE;
+            }
+        });
+        slots.entrySet().removeIf(slot -> !states.containsKey(slot.getKey()) && !slot.getValue().isStarted);
+        update();
+    }
+
+    /** Stops all instances permanently, so that other nodes can take over before this one leaves the group. */
+    void leave(long timeoutMillis) {
+        isLeaving = true;
+        slots.forEach((name, slot) -> stop(name, slot, timeoutMillis, "its supervisor is stopping"));
+        update();
+    }
+
+    /** Accepts the operator's confirmation that the other node is down. Returns false if none is needed. */
+    boolean takeOver(String name) {
+        Slot slot = slots.get(name);
+        if (slot == null || !isConnected() || !needsConfirmation(slot)) {
+            return false;
+        }
+        slot.mayStartAlone = true;
+        update();
+        return true;
+    }
+
+    // ---- decisions
+
+    private void update() {
+        Map<String, Entry> entries = new TreeMap<>();
+        slots.forEach((name, slot) -> {
+            learn(name, slot);
+            decide(name, slot);
+            entries.put(name, entry(slot));
+        });
+        Report report = new Report(tokens.highest(), isLeaving, entries, acknowledgements());
+        if (!members.isEmpty() && !report.equals(sent)) {
+            sent = report;
+            actions.send(report);
+        }
+        actions.updated();
+    }
+
+    private void learn(String name, Slot slot) {
+        if (settings.isTwoNode() && members.size() == 2) {
+            slot.mayStartAlone |= reports.values().stream().anyMatch(Report::isLeaving);
+        }
+        for (Entry other : others(name).values()) {
+            if (other.newestToken() > slot.newestToken) {
+                slot.newestToken = other.newestToken();
+                slot.isIncumbent = false;
+            }
+            if (other.mayBeRunning() || other.claimToken() != 0) {
+                slot.mayStartAlone = false;
+            }
+        }
+        if (!isConnected()) {
+            slot.mayStartAlone = false;
+        }
+    }
+
+    private void decide(String name, Slot slot) {
+        if (slot.isStarted) {
+            if (!isConnected()) {
+                stop(
+                        name,
+                        slot,
+                        PlacementSettings.FORCED_STOP_MILLIS,
+                        members.isEmpty()
+                                ? "this node has left the supervisors' process group"
+                                : "this node has lost quorum");
+            } else if (slot.newestToken > slot.claimToken) {
+                stop(name, slot, 0, "another node has started a newer instance");
+            }
+        } else if (!obstacle(name, slot).isEmpty() || !isChosen(name, slot)) {
+            slot.claimToken = 0;
+        } else if (slot.claimToken <= slot.newestToken || !tokens.isOfNewestRing(slot.claimToken)) {
+            slot.claimToken = tokens.next();
+        } else if (isAcknowledged(name, slot)) {
+            slot.isStarted = true;
+            slot.isIncumbent = true;
+            slot.mayStartAlone = true;
+            slot.newestToken = slot.claimToken;
+            actions.start(name, slot.claimToken);
+        }
+    }
+
+    private void stop(String name, Slot slot, long timeoutMillis, String reason) {
+        if (slot.isStarted && timeoutMillis < slot.stopTimeoutMillis) {
+            slot.stopTimeoutMillis = timeoutMillis;
+            actions.stop(name, slot.claimToken, timeoutMillis, reason);
+        }
+    }
+
+    /** Returns why no node may start the application now, or an empty string. */
+    private String obstacle(String name, Slot slot) {
+        if (!quorum.provided()) {
+            return "No quorum provider is configured. Set quorum.provider to corosync_votequorum.";
+        }
+        if (!quorum.quorate()) {
+            return "This node has no quorum.";
+        }
+        if (members.isEmpty()) {
+            return "This node waits for the bundle carousel.service.cpg.";
+        }
+        if (needsConfirmation(slot)) {
+            return "With two_node, the unreachable node may still run it. If that node is down, run \"carousel sam takeover "
+                    + name + "\".";
+        }
+        for (int member : members) {
+            if (!reports.containsKey(member)) {
+                return "Node " + Integer.toUnsignedString(member) + " has not reported its applications.";
+            }
+        }
+        for (Map.Entry<Integer, Entry> other : others(name).entrySet()) {
+            if (other.getValue().mayBeRunning()) {
+                return "Node " + Integer.toUnsignedString(other.getKey())
+                        + (other.getValue().isStarted() ? " runs it." : " runs it without \"singleton: yes\".");
+            }
+        }
+        return haveAbsentNodesStopped()
+                ? ""
+                : "Absent nodes get " + settings.takeoverDelayMillis() + " ms to stop their instances.";
+    }
+
+    private boolean isConnected() {
+        return quorum.provided() && quorum.quorate() && !members.isEmpty();
+    }
+
+    private boolean needsConfirmation(Slot slot) {
+        return settings.isTwoNode() && quorum.members().size() == 1 && !slot.mayStartAlone;
+    }
+
+    private boolean haveAbsentNodesStopped() {
+        return !takeoverDelay.isRunning() || members.containsAll(possibleOwners);
+    }
+
+    private boolean isChosen(String name, Slot slot) {
+        return slot.local.availability() == Availability.READY
+                && bestCandidate(name, slot).equals(Optional.of(settings.nodeId()));
+    }
+
+    private Optional<Integer> bestCandidate(String name, Slot slot) {
+        return all(name, slot).entrySet().stream()
+                .filter(node -> node.getValue().isCandidate())
+                .min(PREFERENCE)
+                .map(Map.Entry::getKey);
+    }
+
+    private boolean isAcknowledged(String name, Slot slot) {
+        Claim claim = new Claim(settings.nodeId(), slot.claimToken);
+        return reports.values().stream()
+                        .allMatch(report -> report.acknowledged().contains(claim))
+                && others(name).values().stream().allMatch(other -> other.claimToken() == 0);
+    }
+
+    private Set<Claim> acknowledgements() {
+        Set<Claim> claims = new HashSet<>();
+        if (haveAbsentNodesStopped()) {
+            reports.forEach((nodeId, report) -> report.entries().values().stream()
+                    .filter(entry -> entry.claimToken() != 0 && !entry.isStarted())
+                    .forEach(entry -> claims.add(new Claim(nodeId, entry.claimToken()))));
+        }
+        return claims;
+    }
+
+    private Entry entry(Slot slot) {
+        Availability availability = slot.local.availability();
+        if (availability != Availability.UNCOORDINATED && (isLeaving || !isConnected())) {
+            availability = Availability.UNAVAILABLE;
+        }
+        return new Entry(
+                availability, slot.claimToken, slot.isStarted, slot.newestToken, slot.isIncumbent, slot.crashLoopToken);
+    }
+
+    /** Returns the other members' entries for an application, by node id. */
+    private Map<Integer, Entry> others(String name) {
+        Map<Integer, Entry> entries = new TreeMap<>();
+        reports.forEach((nodeId, report) -> {
+            Entry entry = report.entries().get(name);
+            if (entry != null && nodeId != settings.nodeId()) {
+                entries.put(nodeId, entry);
+            }
+        });
+        return entries;
+    }
+
+    private Map<Integer, Entry> all(String name, Slot slot) {
+        Map<Integer, Entry> entries = others(name);
+        entries.put(settings.nodeId(), entry(slot));
+        return entries;
+    }
+
+    // ---- queries
+
+    /** Returns whether staying in the group after {@link #leave} would no longer speed up a takeover. */
+    boolean isHandedOver() {
+        if (!isLeaving || slots.values().stream().anyMatch(slot -> slot.isStarted)) {
+            return false;
+        }
+        boolean isStartPending = slots.entrySet().stream()
+                .anyMatch(slot -> obstacle(slot.getKey(), slot.getValue()).isEmpty()
+                        && bestCandidate(slot.getKey(), slot.getValue()).isPresent());
+        return !isConnected() || (!isStartPending && Objects.equals(sent, reports.get(settings.nodeId())));
+    }
+
+    Map<String, SingletonStatus> statuses() {
+        Map<String, SingletonStatus> statuses = new TreeMap<>();
+        slots.forEach((name, slot) -> {
+            if (slot.local.availability() != Availability.UNCOORDINATED) {
+                statuses.put(name, status(name, slot));
+            }
+        });
+        return statuses;
+    }
+
+    private SingletonStatus status(String name, Slot slot) {
+        for (Map.Entry<Integer, Entry> node : all(name, slot).entrySet()) {
+            if (node.getValue().isStarted()) {
+                return new SingletonStatus(node.getKey(), node.getValue().claimToken(), "");
+            }
+        }
+        String reason = obstacle(name, slot);
+        if (reason.isEmpty()) {
+            reason = bestCandidate(name, slot)
+                    .map(nodeId -> "Node " + Integer.toUnsignedString(nodeId) + " starts it next.")
+                    .orElse("It is stopped or has failed on all reachable nodes.");
+        }
+        return new SingletonStatus(0, 0, reason);
+    }
+}

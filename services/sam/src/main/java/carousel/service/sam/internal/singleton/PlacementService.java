@@ -1,0 +1,149 @@
+package carousel.service.sam.internal.singleton;
+
+import carousel.api.cpg.Cpg;
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.api.quorum.QuorumState;
+import carousel.api.sam.SingletonStatus;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the {@link Placement} on an event loop that never uses the disk, so that an instance is killed in time even
+ * while the supervisor is blocked. The public methods are thread-safe and do not block.
+ */
+public final class PlacementService {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
+    /** An owner also polls the quorum, because quorum listeners run on a pool that other code can occupy. */
+    private static final long QUORUM_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Passes the decisions to the supervisor. The methods must not block. */
+    public interface Listener {
+        void granted(String name, Permit permit);
+
+        void revoked(String name, long timeoutMillis);
+
+        void statusChanged(Map<String, SingletonStatus> statuses);
+    }
+
+    private final EventLoop loop;
+    private final Supplier<QuorumState> quorum;
+    private final Listener listener;
+    private final Placement placement;
+    private final PlacementGroup group;
+    private final LoopTimer quorumPoll;
+    private final Map<Long, Permit> permits = new HashMap<>();
+    private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
+    private Map<String, SingletonStatus> statuses = Map.of();
+
+    public PlacementService(
+            EventLoop loop,
+            PlacementSettings settings,
+            Supplier<QuorumState> quorum,
+            AtomicLong highestToken,
+            Listener listener) {
+        this.loop = loop;
+        this.quorum = quorum;
+        this.listener = listener;
+        placement = new Placement(
+                settings,
+                loop,
+                new FencingTokens(highestToken, () -> System.currentTimeMillis() / 1000),
+                new Effects());
+        group = new PlacementGroup(loop, placement);
+        quorumPoll = loop.newTimer(this::readQuorum);
+    }
+
+    public void configure(PlacementSettings settings) {
+        loop.tryExecute(() -> placement.configure(settings));
+    }
+
+    /** Rereads the quorum and the cpg service. */
+    public void refresh(Supplier<@Nullable Cpg> cpg) {
+        loop.tryExecute(() -> {
+            readQuorum();
+            group.use(cpg.get());
+        });
+    }
+
+    private void readQuorum() {
+        placement.quorumChanged(quorum.get());
+        if (!permits.isEmpty()) {
+            quorumPoll.start(QUORUM_POLL_NANOS);
+        }
+    }
+
+    /** Applies the state of this node's applications, and takes back the tokens that have no instance any more. */
+    public void localChanged(Map<String, LocalState> states, Set<Long> returnedTokens) {
+        loop.tryExecute(() -> {
+            permits.keySet().removeAll(returnedTokens);
+            placement.localChanged(states, returnedTokens);
+        });
+    }
+
+    /** Confirms that the other of two nodes is down. The result is false if the singleton does not wait for that. */
+    public CompletableFuture<Boolean> takeOver(String name) {
+        return CompletableFuture.supplyAsync(() -> placement.takeOver(name), loop);
+    }
+
+    /** Stops all instances. The future completes when other nodes have taken over, or cannot do so now. */
+    public CompletableFuture<Void> handOver(long stopTimeoutMillis) {
+        loop.tryExecute(() -> placement.leave(stopTimeoutMillis));
+        return handedOver;
+    }
+
+    /** Kills the remaining instances and leaves the group. */
+    public void close() {
+        loop.tryExecute(() -> {
+            permits.values().forEach(Permit::expire);
+            group.use(null);
+        });
+    }
+
+    private final class Effects implements Placement.Actions {
+        @Override
+        public void send(Report report) {
+            group.send(report);
+        }
+
+        @Override
+        public void start(String name, long token) {
+            Permit permit = new Permit(token);
+            permits.put(token, permit);
+            if (!quorumPoll.isRunning()) {
+                quorumPoll.start(QUORUM_POLL_NANOS);
+            }
+            listener.granted(name, permit);
+        }
+
+        @Override
+        public void stop(String name, long token, long timeoutMillis, String reason) {
+            Permit permit = Objects.requireNonNull(permits.get(token));
+            loop.newTimer(permit::expire).start(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+            listener.revoked(name, timeoutMillis);
+            LOG.info("Stopping singleton {}, because {}.", name, reason);
+        }
+
+        @Override
+        public void updated() {
+            Map<String, SingletonStatus> now = placement.statuses();
+            if (!now.equals(statuses)) {
+                statuses = now;
+                listener.statusChanged(now);
+            }
+            if (placement.isHandedOver()) {
+                handedOver.complete(null);
+            }
+        }
+    }
+}

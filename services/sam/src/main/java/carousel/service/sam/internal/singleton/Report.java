@@ -1,0 +1,130 @@
+package carousel.service.sam.internal.singleton;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The only message of the placement: the whole state of one node. Each report replaces the sender's previous one.
+ *
+ * @param highestToken no fencing token that the sender has seen is higher
+ * @param isLeaving whether the sender is stopping cleanly, and will start no further instance
+ * @param entries the sender's applications, by name
+ * @param acknowledged the pending claims that the sender has seen
+ */
+record Report(long highestToken, boolean isLeaving, Map<String, Entry> entries, Set<Claim> acknowledged) {
+    private static final int VERSION = 1;
+
+    /** Leaves enough higher numbers that counting on from a received token cannot overflow. */
+    private static final long MAX_TOKEN = 1L << 62;
+
+    /**
+     * One application on one node. Each token is 0 if there is none.
+     *
+     * @param claimToken the token of the instance that the node runs or wants to start
+     * @param isStarted whether that instance may be running; otherwise the claim is pending
+     * @param newestToken the token of the newest instance on any node
+     * @param isIncumbent whether the node ran that instance, and wants to run the next
+     * @param crashLoopToken the token of the instance after which the node last gave up
+     */
+    record Entry(
+            Availability availability,
+            long claimToken,
+            boolean isStarted,
+            long newestToken,
+            boolean isIncumbent,
+            long crashLoopToken) {
+        boolean isCandidate() {
+            return availability == Availability.READY || availability == Availability.BUSY;
+        }
+
+        boolean mayBeRunning() {
+            return isStarted || availability == Availability.UNCOORDINATED;
+        }
+    }
+
+    /** A node's request to start an instance. A node never uses a token twice, not even for another application. */
+    record Claim(int nodeId, long token) {}
+
+    ByteBuffer encode() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeByte(VERSION);
+            out.writeLong(highestToken);
+            out.writeBoolean(isLeaving);
+            out.writeShort(entries.size());
+            for (Map.Entry<String, Entry> named : entries.entrySet()) {
+                Entry entry = named.getValue();
+                out.writeUTF(named.getKey());
+                out.writeUTF(entry.availability().name());
+                out.writeLong(entry.claimToken());
+                out.writeBoolean(entry.isStarted());
+                out.writeLong(entry.newestToken());
+                out.writeBoolean(entry.isIncumbent());
+                out.writeLong(entry.crashLoopToken());
+            }
+            out.writeShort(acknowledged.size());
+            for (Claim claim : acknowledged) {
+                out.writeInt(claim.nodeId());
+                out.writeLong(claim.token());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return ByteBuffer.wrap(bytes.toByteArray());
+    }
+
+    /** Decodes a message. Ignores trailing bytes, so that a later release can append fields. */
+    static Report decode(ByteBuffer message) throws IOException {
+        byte[] bytes = new byte[message.remaining()];
+        message.duplicate().get(bytes);
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+        int version = in.readUnsignedByte();
+        if (version != VERSION) {
+            throw new IOException("its format version is " + version + ", expected " + VERSION);
+        }
+        long highestToken = token(in, MAX_TOKEN);
+        boolean isLeaving = in.readBoolean();
+        Map<String, Entry> entries = new HashMap<>();
+        for (int left = in.readUnsignedShort(); left > 0; left--) {
+            entries.put(
+                    in.readUTF(),
+                    new Entry(
+                            availability(in),
+                            token(in, highestToken),
+                            in.readBoolean(),
+                            token(in, highestToken),
+                            in.readBoolean(),
+                            token(in, highestToken)));
+        }
+        Set<Claim> acknowledged = new HashSet<>();
+        for (int left = in.readUnsignedShort(); left > 0; left--) {
+            acknowledged.add(new Claim(in.readInt(), token(in, highestToken)));
+        }
+        return new Report(highestToken, isLeaving, entries, acknowledged);
+    }
+
+    private static Availability availability(DataInputStream in) throws IOException {
+        try {
+            return Availability.valueOf(in.readUTF());
+        } catch (IllegalArgumentException e) {
+            throw new IOException("it has an unknown application state", e);
+        }
+    }
+
+    private static long token(DataInputStream in, long max) throws IOException {
+        long token = in.readLong();
+        if (token < 0 || token > max) {
+            throw new IOException("it has the token " + token + ", expected 0 to " + max);
+        }
+        return token;
+    }
+}

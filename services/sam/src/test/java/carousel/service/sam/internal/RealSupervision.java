@@ -1,0 +1,153 @@
+package carousel.service.sam.internal;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.cpg.Cpg;
+import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.GroupChange;
+import carousel.api.cpg.GroupListener;
+import carousel.api.cpg.GroupMember;
+import carousel.api.quorum.QuorumState;
+import carousel.api.sam.Application;
+import carousel.api.sam.ApplicationStatus;
+import carousel.api.totem.RingId;
+import carousel.service.sam.internal.config.ApplicationKeys;
+import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.host.LocalHost;
+import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.service.sam.internal.singleton.PlacementSettings;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A supervision with real processes, on the only node of a cluster. Its application is named {@code app}. */
+final class RealSupervision {
+    private final Path directory;
+    private final AtomicLong highestToken = new AtomicLong();
+    private final Cpg cpg = proxy(
+            Cpg.class,
+            (self, method, arguments) -> method.getName().equals("join")
+                    ? join((GroupListener) arguments[1], (Executor) arguments[2])
+                    : (Object) false);
+    private volatile boolean isQuorate = true;
+    private SupervisorLoop loop;
+    private Supervision supervision;
+
+    RealSupervision(Path directory) throws IOException {
+        this.directory = directory;
+        loop = new SupervisorLoop();
+        supervision = open(loop, List.of());
+    }
+
+    private Supervision open(SupervisorLoop on, List<Handover> handovers) throws IOException {
+        NodeServices services = new NodeServices(
+                () -> null,
+                () -> isQuorate,
+                () -> new QuorumState(true, isQuorate, new RingId(1, 4), List.of(1)),
+                () -> cpg,
+                () -> highestToken);
+        Supervision opened = new Supervision(directory.resolve("sam"), directory.resolve("run"), on, services);
+        on.execute(() -> {
+            opened.supervisor().resume(handovers);
+            opened.singletons().configure(new PlacementSettings(1, Set.of(1), 0, false));
+        });
+        return opened;
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private static CpgSession join(GroupListener listener, Executor executor) {
+        GroupMember member = new GroupMember(1, 1 << 30);
+        GroupMember silentClient = new GroupMember(2, 4711);
+        executor.execute(() ->
+                listener.membershipChanged(new GroupChange("", List.of(member, silentClient), List.of(), List.of())));
+        return proxy(CpgSession.class, (self, method, arguments) -> {
+            if (method.getName().equals("send")) {
+                executor.execute(() -> listener.delivered(member, (ByteBuffer) arguments[0]));
+            }
+            return true;
+        });
+    }
+
+    void setQuorate(boolean next) {
+        isQuorate = next;
+        supervision.singletons().servicesChanged();
+    }
+
+    /** Runs an action on the supervisor's event loop. */
+    CompletableFuture<Void> submit(Consumer<Supervisor> action) {
+        return CompletableFuture.runAsync(() -> action.accept(supervision.supervisor()), loop);
+    }
+
+    void restart() {
+        loop.call(() -> supervision.supervisor().restart("app")).join();
+    }
+
+    /** Applies the lines of a section, as a reload does. */
+    void configure(String... lines) throws IOException {
+        Map<String, String> keys = new HashMap<>(Map.of("name", "app"));
+        Stream.of(lines).map(line -> line.split(": ", 2)).forEach(pair -> keys.put(pair[0], pair[1]));
+        Application application =
+                ApplicationKeys.parse(keys, new LocalHost(directory.resolve("sam"), directory)::javaCommand);
+        submit(supervisor -> supervisor.configure(new SamConfiguration(List.of(application), new TreeMap<>())))
+                .join();
+    }
+
+    ApplicationStatus status() {
+        return CompletableFuture.supplyAsync(
+                        () -> supervision.supervisor().status().get(0), loop)
+                .join();
+    }
+
+    List<String> output() throws IOException {
+        Path file = directory.resolve("sam/app/output.log");
+        return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    }
+
+    void await(Callable<Boolean> condition) throws Exception {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!condition.call()) {
+            assertTrue(System.nanoTime() < endNanos, "Timed out. The output is " + output());
+            Thread.sleep(10);
+        }
+    }
+
+    /** Replaces the supervision, as an update of the bundle does. */
+    void update() throws IOException {
+        List<Handover> handovers = new ArrayList<>();
+        supervision.singletons().handOver(5000);
+        loop.execute(supervision::closeSocket);
+        loop.close(() -> handovers.addAll(supervision.supervisor().handOver()));
+        supervision.close();
+        loop = new SupervisorLoop();
+        supervision = open(
+                loop,
+                handovers.stream()
+                        .map(each -> HandoverFormat.decode(each.name(), HandoverFormat.encode(each)))
+                        .toList());
+    }
+
+    void close() {
+        loop.call(() -> supervision.supervisor().stopAll(100)).join();
+        loop.close(supervision::closeSocket);
+        supervision.close();
+    }
+}

@@ -1,0 +1,222 @@
+package carousel.service.sam.internal.singleton;
+
+import static carousel.service.sam.internal.singleton.SimulatedCluster.NAMES;
+import static carousel.service.sam.internal.singleton.SimulatedCluster.SETTLE_MILLIS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.quorum.QuorumState;
+import carousel.api.totem.RingId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the placement in a {@link SimulatedCluster}. {@code -Dcarousel.seeds=N} runs more random histories. */
+class PlacementTest {
+    private static final LocalState READY = new LocalState(Availability.READY, false);
+    private static final LocalState CRASH_LOOP = new LocalState(Availability.READY, true);
+
+    private SimulatedCluster cluster = new SimulatedCluster(3, new Random(1));
+
+    private void settle(int... sides) {
+        cluster.partition(sides);
+        cluster.advance(SETTLE_MILLIS);
+    }
+
+    /** Starts all nodes, with the applications on node 1. */
+    private void start(int size) {
+        cluster = new SimulatedCluster(size, new Random(1));
+        settle(IntStream.generate(() -> 1).limit(size).toArray());
+        for (LocalState state : List.of(LocalState.ABSENT, READY)) {
+            IntStream.rangeClosed(2, size).forEach(id -> exit(id, state));
+        }
+        assertOwners(1);
+    }
+
+    /** Changes a node's state, and waits for much less than the takeover delay. */
+    private void exit(int nodeId, LocalState state) {
+        cluster.node(nodeId).exit("web", state);
+        cluster.advance(500);
+    }
+
+    private void assertOwners(Integer... nodeIds) {
+        assertEquals(List.of(nodeIds), cluster.owners("web"));
+    }
+
+    private String waitReason(int nodeId) {
+        return Objects.requireNonNull(
+                        cluster.node(nodeId).placement().statuses().get("web"))
+                .waitReason();
+    }
+
+    @Test
+    void neverRunsTwoInstancesAndTokensRise() {
+        simulate(Integer.getInteger("carousel.seeds", 100), SimulatedCluster.SKEW_MILLIS);
+    }
+
+    @Test
+    void simulationFindsTwoInstancesIfTheDelayIgnoresTheSkew() {
+        AssertionError failure = assertThrows(AssertionError.class, () -> simulate(100, 0));
+        assertTrue(failure.toString().contains("second instance"), failure.toString());
+    }
+
+    private void simulate(int seeds, long assumedSkewMillis) {
+        for (int seed = 0; seed < seeds; seed++) {
+            Random random = new Random(seed);
+            int size = 2 + seed % 4;
+            cluster = new SimulatedCluster(size, random);
+            cluster.assumedSkewMillis = assumedSkewMillis;
+            try {
+                runHistory(size, random);
+            } catch (AssertionError e) {
+                throw new AssertionError("Seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private void runHistory(int size, Random random) {
+        int[] whole = IntStream.generate(() -> 1).limit(size).toArray();
+        cluster.partition(whole);
+        for (int step = 0; step < 40; step++) {
+            SimulatedCluster.Node node = cluster.node(1 + random.nextInt(size));
+            String name = NAMES.get(random.nextInt(NAMES.size()));
+            switch (random.nextInt(11)) {
+                case 0, 1 -> cluster.partition(random.ints(size, 1, 3).toArray());
+                case 2 -> cluster.partition(random.ints(size, 0, 3).toArray());
+                case 3 -> cluster.partition(whole);
+                case 4 -> node.setJoined(random.nextBoolean());
+                case 5 -> node.updateBundle();
+                case 6 -> node.exit(name, random.nextBoolean() ? LocalState.ABSENT : null);
+                case 7 -> cluster.owners(name).forEach(id -> cluster.node(id).exit(name, CRASH_LOOP));
+                default -> node.exit(name, READY);
+            }
+            cluster.advance(random.nextInt(random.nextBoolean() ? 60 : 15_000));
+        }
+        cluster.partition(whole);
+        NAMES.forEach(name -> cluster.node(size).exit(name, READY));
+        cluster.node(size).setJoined(true);
+        cluster.advance(SETTLE_MILLIS);
+        NAMES.forEach(name -> assertEquals(1, cluster.owners(name).size(), "Instances of " + name + " at the end"));
+    }
+
+    @Test
+    void movesToTheMajorityAndStaysThere() {
+        start(3);
+        settle(2, 1, 1);
+        assertOwners(2);
+        assertEquals("This node has no quorum.", waitReason(1));
+        settle(1, 1, 1);
+        exit(2, READY);
+        assertOwners(2);
+    }
+
+    @Test
+    void cleanStopNeedsNoTakeoverDelay() {
+        start(3);
+        cluster.node(1).handOver();
+        assertOwners(2);
+    }
+
+    @Test
+    void crashLoopVisitsAllNodesInTurn() {
+        start(3);
+        for (int turn = 0; turn < 6; turn++) {
+            assertOwners(1 + turn % 3);
+            exit(1 + turn % 3, CRASH_LOOP);
+        }
+    }
+
+    @Test
+    void tokensRiseAfterAPowerLossWithoutTheOwnerAndWithResetClocks() {
+        start(3);
+        settle(0, 0, 0);
+        cluster.epochSeconds = 0;
+        settle(0, 1, 1);
+        assertOwners(2);
+    }
+
+    @Test
+    void waitsForANodeThatRunsTheApplicationWithoutSingleton() {
+        start(3);
+        exit(3, new LocalState(Availability.UNCOORDINATED, false));
+        exit(1, READY);
+        assertOwners();
+        assertEquals("Node 3 runs it without \"singleton: yes\".", waitReason(1));
+        exit(3, READY);
+        assertOwners(1);
+    }
+
+    @Test
+    void twoNodeOwnerContinuesAloneButStandbyNeedsConfirmation() {
+        start(2);
+        assertFalse(cluster.node(2).placement().takeOver("web"));
+        settle(1, 2);
+        exit(1, READY);
+        assertOwners(1);
+        settle(0, 2);
+        assertOwners();
+        assertTrue(waitReason(2).contains("carousel sam takeover web"));
+        assertTrue(cluster.node(2).placement().takeOver("web"));
+        cluster.advance(500);
+        assertOwners(2);
+    }
+
+    @Test
+    void twoNodeStandbyMayStartAloneAfterACleanStop() {
+        start(2);
+        exit(2, LocalState.ABSENT);
+        cluster.node(1).handOver();
+        settle(0, 1);
+        exit(2, READY);
+        assertOwners(2);
+    }
+
+    @Test
+    void resumedNodeStopsItsOutdatedInstance() {
+        start(3);
+        long newer = 1L << 50;
+        Report.Entry entry = new Report.Entry(Availability.BUSY, newer, true, newer, true, 0);
+        cluster.node(1).placement().delivered(2, new Report(newer, false, Map.of("web", entry), Set.of()));
+        cluster.advance(0);
+        assertOwners();
+    }
+
+    @Test
+    void startsNothingAfterAnUnreadableReportOrWithoutAQuorumProvider() {
+        start(3);
+        cluster.node(1).placement().unreadable(3);
+        exit(1, READY);
+        assertOwners();
+        assertEquals("Node 3 has not reported its applications.", waitReason(1));
+        start(1);
+        cluster.node(1).placement().quorumChanged(new QuorumState(false, true, new RingId(1, 8), List.of(1)));
+        cluster.advance(SETTLE_MILLIS);
+        assertOwners();
+    }
+
+    @Test
+    void decodesReportsAndRejectsDamagedOnes() throws IOException {
+        Report report = new Report(
+                9,
+                true,
+                Map.of("web", new Report.Entry(Availability.BUSY, 8, true, 7, false, 6)),
+                Set.of(new Report.Claim(-1, 5)));
+        assertEquals(report, Report.decode(report.encode()));
+        for (int length = 0; length < report.encode().limit(); length++) {
+            ByteBuffer truncated = report.encode().limit(length);
+            assertThrows(IOException.class, () -> Report.decode(truncated));
+        }
+        assertThrows(IOException.class, () -> Report.decode(report.encode().put(0, (byte) 2)));
+        for (long highestToken : new long[] {-1, 7, Long.MAX_VALUE}) {
+            assertThrows(IOException.class, () -> Report.decode(report.encode().putLong(1, highestToken)));
+        }
+    }
+}
