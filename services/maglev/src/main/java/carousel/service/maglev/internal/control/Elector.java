@@ -273,6 +273,9 @@ final class Elector {
         if (!hasQuorum) {
             return Role.NO_QUORUM;
         }
+        if (fitness.awaitsSingleton()) {
+            return Role.STANDBY;
+        }
         if (fitness.usable() == 0) {
             return fitness.isPending() ? Role.PENDING : Role.BLOCKED;
         }

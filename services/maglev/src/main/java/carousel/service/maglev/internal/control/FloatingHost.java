@@ -25,8 +25,16 @@ interface FloatingHost {
         static final Assignment NONE = new Assignment(Set.of(), 0, Map.of(), Map.of());
     }
 
-    /** Whether this node can serve a set of addresses. The components are those of {@link Candidacy.Bid}. */
-    record Fitness(int usable, int total, boolean isPending) {}
+    /**
+     * Whether this node can serve a set of addresses. The first three components are those of {@link Candidacy.Bid}.
+     *
+     * @param awaitsSingleton whether the only obstacle is that this node does not run the singleton application
+     */
+    record Fitness(int usable, int total, boolean isPending, boolean awaitsSingleton) {
+        Fitness(int usable, int total, boolean isPending) {
+            this(usable, total, isPending, false);
+        }
+    }
 
     /** What the host reports to the election. {@code fitness} is by name. */
     record Ability(Map<String, Fitness> fitness, Presence presence) {

@@ -89,7 +89,9 @@ final class FloatingPass {
 
     /** Handles one set of addresses. {@code requirements} is the result of its checks. */
     void visit(FloatingSettings floating, Status requirements) {
-        if (requirements.level() == Level.BLOCKED) {
+        boolean isStandby = requirements.equals(OwnerRequirements.SINGLETON_STANDBY);
+        int earlierProblems = problems.size();
+        if (requirements.level() == Level.BLOCKED && !isStandby) {
             problems.add(new Problem("floating " + floating.name(), requirements.reason()));
         }
         int usable = 0;
@@ -104,7 +106,8 @@ final class FloatingPass {
                 report(address, String.valueOf(e.getMessage()));
             }
         }
-        fitness.put(floating.name(), new Fitness(usable, floating.addresses().size(), isPending));
+        boolean awaitsSingleton = isStandby && problems.size() == earlierProblems;
+        fitness.put(floating.name(), new Fitness(usable, floating.addresses().size(), isPending, awaitsSingleton));
     }
 
     private void report(Address address, String message) {

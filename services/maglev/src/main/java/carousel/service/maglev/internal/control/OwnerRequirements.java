@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Evaluates the checks and the supervised application that the owner of a floating address needs. Thread-safe. */
 final class OwnerRequirements {
+    /** The normal state of a node that does not run the singleton. It must not own the addresses, but has no problem. */
+    static final Status SINGLETON_STANDBY = Status.blocked("The singleton application does not run on this node.");
+
     private final AtomicBoolean isPolling = new AtomicBoolean();
     private volatile @Nullable Sam sam;
 
@@ -49,6 +52,9 @@ final class OwnerRequirements {
 
     Status of(FloatingSettings floating, Map<String, Finding> findings) {
         Status status = floating.application().isEmpty() ? Status.READY : application(floating.application());
+        if (status.equals(SINGLETON_STANDBY)) {
+            return status; // checks of the application are expected to fail here
+        }
         for (Probe probe : floating.probes()) {
             Finding finding = findings.get(probe.name());
             if (finding != null && !finding.isAlive()) {
@@ -78,6 +84,7 @@ final class OwnerRequirements {
         }
         return switch (state.get()) {
             case RUNNING -> Status.READY;
+            case STANDBY -> SINGLETON_STANDBY;
             case STARTING, WAITING_FOR_QUORUM -> new Status(Level.PENDING, "The application is starting.");
             default ->
                 Status.blocked("The application " + name + " is "
