@@ -3,9 +3,8 @@ package carousel.shell.internal.view;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.shell.internal.command.Responses;
-import carousel.shell.internal.command.Usage;
-import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.felix.service.command.Descriptor;
@@ -25,37 +24,69 @@ public final class SamCommand {
     /** The subcommands that act on a supervised application. */
     public static final List<String> ACTIONS = List.of("start", "stop", "fail");
 
+    private static final String HELP = """
+            Lists or controls the applications that this node supervises.
+
+            Usage:
+              sam [list]                List the applications, and the owners of singletons.
+              sam start APPLICATION     Start a stopped or failed application.
+              sam stop APPLICATION      Stop it until it is started again.
+              sam restart APPLICATION   Stop it, wait for its exit, and start it.
+              sam fail APPLICATION      Kill it without a restart.
+              sam takeover APPLICATION  Start a singleton without the other node of a two_node cluster.
+
+            Each action affects only this node, so stop and fail move a singleton to another node.
+            Use takeover only if you know that the other node is down.
+
+            Options:
+              --json  Print the list as JSON.
+
+            Examples:
+              sam restart shop""";
+
     private static final String TIMEOUT_MESSAGE = "The request did not finish within " + Responses.TIMEOUT_SECONDS
             + " seconds. Run \"sam\" to see the current state.";
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Sam sam;
 
-    @Descriptor(Usage.SAM)
-    public String sam(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
-        ViewOptions options = ViewOptions.parseWithOperands("sam", arguments);
-        if (options.usage()) {
-            return Usage.SAM;
+    @Descriptor(HELP)
+    public String sam(String[] arguments) throws CommandFailure, InterruptedException {
+        CommandLine line = CommandLine.parse(HELP, arguments);
+        if (line.isHelp()) {
+            return HELP;
         }
         Sam service = sam;
         if (service == null) {
-            throw new CommandFailure("Process supervision is not available. Start the bundle carousel.service.sam.");
+            throw new CommandFailure(
+                    "Process supervision is not available. Start the bundle carousel.service.sam, which is in the distributions standard and full.");
         }
-        List<String> operands = options.operands();
-        if (operands.isEmpty()) {
-            List<ApplicationStatus> applications = Responses.await(service.applications(), TIMEOUT_MESSAGE);
-            return options.json() ? SamText.json(applications).text() : SamText.of(applications);
+        List<ApplicationStatus> applications = Responses.await(service.applications(), Responses.NO_RESPONSE);
+        if (line.subcommand().equals("list")) {
+            return line.isJson() ? SamText.json(applications).text() : SamText.of(applications);
         }
-        if (operands.size() != 2 || !ACTIONS.contains(operands.get(0))) {
-            throw new CommandFailure("sam: invalid arguments \"" + Printable.of(String.join(" ", operands))
-                    + "\"; expected start, stop or fail, followed by an application name");
-        }
-        String name = operands.get(1);
-        return switch (operands.get(0)) {
-            case "start" -> confirm(service.start(name), name + " is started");
-            case "stop" -> confirm(service.stop(name), name + " is stopped");
-            default -> confirm(service.markFailed(name), name + " is marked as failed");
+        String name = line.operands().get(0);
+        boolean isSingleton =
+                applications.stream().anyMatch(each -> each.name().equals(name) && each.singleton() != null);
+        String scope = isSingleton ? " on this node; another node may run it" : "";
+        return switch (line.subcommand()) {
+            case "start" ->
+                confirm(service.start(name), name + (isSingleton ? " may run on this node" : " is started"));
+            case "stop" -> confirm(service.stop(name), name + " is stopped" + scope);
+            case "restart" -> confirm(service.restart(name), name + " is restarted");
+            case "takeover" -> confirm(service.takeOver(name), name + " may start without the other node");
+            default -> confirm(service.markFailed(name), name + " is marked as failed" + scope);
         };
+    }
+
+    /** Returns the application names for tab completion. */
+    public List<String> complete(String placeholder) throws InterruptedException {
+        Sam service = sam;
+        return service == null
+                ? List.of()
+                : Responses.optional(service.applications(), 1).orElse(List.of()).stream()
+                        .map(ApplicationStatus::name)
+                        .toList();
     }
 
     private static String confirm(CompletableFuture<Void> request, String confirmation)

@@ -1,6 +1,7 @@
 package carousel.shell.internal.view;
 
 import carousel.api.sam.ApplicationStatus;
+import carousel.api.sam.SingletonStatus;
 import carousel.text.Json.JsonObject;
 import carousel.text.TextTable;
 import java.util.List;
@@ -22,23 +23,50 @@ final class SamText {
                 application.processId() == 0 ? "-" : application.processId(),
                 application.restarts(),
                 application.lastFailure()));
-        return table.toString();
+        StringBuilder text = new StringBuilder(table.toString());
+        String separator = "\n\n";
+        for (ApplicationStatus application : applications) {
+            SingletonStatus singleton = application.singleton();
+            if (singleton != null) {
+                text.append(separator)
+                        .append("Singleton ")
+                        .append(application.name())
+                        .append(placement(singleton));
+                separator = "\n";
+            }
+        }
+        return text.toString();
+    }
+
+    private static String placement(SingletonStatus singleton) {
+        return singleton.ownerNodeId() == 0
+                ? " runs on no reachable node. " + singleton.waitReason()
+                : " runs on node " + Integer.toUnsignedString(singleton.ownerNodeId()) + " with fencing token "
+                        + singleton.fencingToken() + ".";
     }
 
     static JsonObject json(List<ApplicationStatus> applications) {
         return new JsonObject()
-                .with(
-                        "applications",
-                        applications.stream()
-                                .map(application -> new JsonObject()
-                                        .with("name", application.name())
-                                        .with("state", state(application))
-                                        .with("instance", application.instance())
-                                        .with("process_id", application.processId())
-                                        .with("supervisor_id", application.supervisorId())
-                                        .with("restarts", application.restarts())
-                                        .with("last_failure", application.lastFailure()))
-                                .toList());
+                .with("applications", applications.stream().map(SamText::json).toList());
+    }
+
+    private static JsonObject json(ApplicationStatus application) {
+        SingletonStatus singleton = application.singleton();
+        JsonObject json = new JsonObject()
+                .with("name", application.name())
+                .with("state", state(application))
+                .with("instance", application.instance())
+                .with("process_id", application.processId())
+                .with("supervisor_id", application.supervisorId())
+                .with("restarts", application.restarts())
+                .with("last_failure", application.lastFailure())
+                .with("user", application.user())
+                .with("singleton", singleton != null);
+        return singleton == null
+                ? json
+                : json.with("owner", Integer.toUnsignedLong(singleton.ownerNodeId()))
+                        .with("fencing_token", singleton.fencingToken())
+                        .with("wait_reason", singleton.waitReason());
     }
 
     private static String state(ApplicationStatus application) {

@@ -2,6 +2,7 @@ package carousel.shell.internal.view;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
@@ -9,7 +10,7 @@ import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Sam;
-import carousel.shell.internal.command.Usage;
+import carousel.api.sam.SingletonStatus;
 import carousel.text.command.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,16 @@ class SamCommandTest {
         public CompletableFuture<List<ApplicationStatus>> applications() {
             return CompletableFuture.completedFuture(List.of(
                     new ApplicationStatus("clock", State.RUNNING, 3, 77, 76, 2, "ended with status 1"),
-                    new ApplicationStatus("shop", State.WAITING_FOR_QUORUM, 0, 0, 78, 0, "")));
+                    new ApplicationStatus(
+                            "shop",
+                            State.WAITING_FOR_QUORUM,
+                            0,
+                            0,
+                            78,
+                            0,
+                            "",
+                            "www",
+                            new SingletonStatus(0, 0, "This node has no quorum."))));
         }
 
         private CompletableFuture<Void> order(String what, String name) {
@@ -79,15 +89,18 @@ class SamCommandTest {
         assertEquals("""
                 APPLICATION  STATE               INSTANCE  PROCESS  RESTARTS  LAST FAILURE
                 clock        running                    3       77         2  ended with status 1
-                shop         waiting for quorum         0        -         0""", run());
+                shop         waiting for quorum         0        -         0
+
+                Singleton shop runs on no reachable node. This node has no quorum.""", run());
         assertEquals("""
                 {
                   "applications": [
-                    {"name": "clock", "state": "running", "instance": 3, "process_id": 77, "supervisor_id": 76, "restarts": 2, "last_failure": "ended with status 1"},
-                    {"name": "shop", "state": "waiting_for_quorum", "instance": 0, "process_id": 0, "supervisor_id": 78, "restarts": 0, "last_failure": ""}
+                    {"name": "clock", "state": "running", "instance": 3, "process_id": 77, "supervisor_id": 76, "restarts": 2, "last_failure": "ended with status 1", "user": "", "singleton": false},
+                    {"name": "shop", "state": "waiting_for_quorum", "instance": 0, "process_id": 0, "supervisor_id": 78, "restarts": 0, "last_failure": "", "user": "www", "singleton": true, "owner": 0, "fencing_token": 0, "wait_reason": "This node has no quorum."}
                   ]
                 }""", run("--json"));
-        assertEquals(Usage.SAM, run("-h"));
+        assertTrue(run("-h").contains("sam restart APPLICATION"));
+        assertEquals(List.of("clock", "shop"), command.complete("APPLICATION"));
     }
 
     @Test
@@ -99,16 +112,16 @@ class SamCommandTest {
         assertEquals(List.of("stop", "start", "fail"), orders);
         assertEquals("There is no application none.", failure("stop", "none"));
         for (String[] words : new String[][] {{"stop"}, {"end", "clock"}, {"stop", "clock", "now"}}) {
-            assertEquals(
-                    "sam: invalid arguments \"" + String.join(" ", words)
-                            + "\"; expected start, stop or fail, followed by an application name",
-                    failure(words));
+            assertTrue(failure(words).startsWith("sam"), failure(words));
         }
-        assertEquals(3, orders.size());
+        assertEquals("clock is restarted", run("restart", "clock"));
+        assertEquals(List.of("stop", "start", "fail", "stop", "start"), orders);
     }
 
     @Test
     void failsWithoutTheSamBundle() {
-        assertEquals("Process supervision is not available. Start the bundle carousel.service.sam.", failure());
+        assertEquals(
+                "Process supervision is not available. Start the bundle carousel.service.sam, which is in the distributions standard and full.",
+                failure());
     }
 }
