@@ -29,8 +29,8 @@ final class TokenHold {
 
     private boolean isHeld;
 
-    /** Whether the last token visit showed no new message. A request for the token does not reset this flag. */
-    private boolean wasIdleVisit;
+    /** Like {@link #seqUnchanged}, but not reset by a request for the token, which the representative may have missed. */
+    private long idleVisits;
 
     /** Creates an instance. {@code release} forwards the held token when this node itself needs to send. */
     TokenHold(RingContext context, RingStates states, TokenTimers timers, Runnable release) {
@@ -46,7 +46,7 @@ final class TokenHold {
         seqUnchanged = 0;
         delay.reset();
         isHeld = false;
-        wasIdleVisit = false;
+        idleVisits = 0;
     }
 
     /** Determines from the token's message sequence number whether the ring is idle (protocol rules T-2, T-3). */
@@ -60,7 +60,7 @@ final class TokenHold {
             seqUnchanged = 0;
             delay.traffic(context.loop.nanoTime());
         }
-        wasIdleVisit = seq == lastSeq;
+        idleVisits = seq == lastSeq ? idleVisits + 1 : 0;
         lastSeq = seq;
         int limit = context.settings.seqnoUnchangedConst();
         boolean isAlone = context.newMembers.size() == 1; // If alone, no other member waits for a held token.
@@ -78,7 +78,12 @@ final class TokenHold {
 
     /** Returns whether the last token visit showed no new message. */
     boolean wasIdleVisit() {
-        return wasIdleVisit;
+        return idleVisits > 0;
+    }
+
+    /** Returns whether the ring has been idle for so many visits that the representative could hold the token. */
+    boolean mayBeHeld() {
+        return idleVisits >= context.settings.seqnoUnchangedConst() - 1;
     }
 
     /** Returns whether this node believes that the representative holds the token. */
@@ -112,7 +117,7 @@ final class TokenHold {
 
     /** Requests the token again with a hold cancel datagram, if the representative could be holding it. */
     void repeatRequest() {
-        if (wasIdleVisit && !context.isRepresentative()) {
+        if (wasIdleVisit() && !context.isRepresentative()) {
             sendHoldCancel();
         }
     }

@@ -415,7 +415,8 @@ public final class TokenPassing {
         }
         if (parking.isAgreed()) {
             parking.repeatRequest();
-        } else if (sendQueues.isTokenWanted() || timers.retransmission().isNextLegacyRepresentative()) {
+        } else if ((sendQueues.isTokenWanted() && hold.mayBeHeld())
+                || timers.retransmission().isNextLegacyRepresentative()) {
             hold.repeatRequest();
         }
     }

@@ -152,6 +152,29 @@ class ParkingTest extends Scenario {
         finish();
     }
 
+    /** This is the state after a ring change, in which every member has messages and the token is slow. */
+    @Test
+    void lateTokenIsNotRequestedBeforeItCanBeHeld() {
+        parkingCluster();
+        simulation.nodes().forEach(node -> node.setTokenParking(false));
+        deliveryNanos(2);
+        long tokens = simulation.wire.tokensSent();
+        simulation.runUntil(
+                "three idle rotations", TOKEN_MILLIS, () -> simulation.wire.tokensSent() >= tokens + 3 * NODES);
+        int[] requests = {0};
+        simulation.network.addFilter((from, to, datagram) -> {
+            requests[0] += from == 2 && type(datagram) == MessageType.HOLD_CANCEL ? 1 : 0;
+            return false;
+        });
+        boolean[] isLost = loseNext(MessageType.ORF_TOKEN, 1);
+        simulation.runUntil("the loss of the token", TOKEN_MILLIS, () -> isLost[0]);
+
+        assertAtMost(30e6, (double) deliveryNanos(2), "nanoseconds");
+
+        assertEquals(0, requests[0]);
+        finish();
+    }
+
     @Test
     void repairsATokenThatIsLostByAMemberThatBelievesItParked() {
         parkingCluster();
