@@ -71,6 +71,7 @@ final class Netlink implements AutoCloseable {
 
     private final int descriptor;
     private final Memory buffer = new Memory(BUFFER_BYTES);
+    private final ByteBuffer bytes = buffer.getByteBuffer(0, BUFFER_BYTES).order(ByteOrder.nativeOrder());
 
     /** Whether the objects changed during the last dump, which may then have skipped some. */
     private boolean wasInterrupted;
@@ -113,7 +114,8 @@ final class Netlink implements AutoCloseable {
 
     /** Returns the one object that matches a query. */
     NetlinkMessage get(NetlinkMessage query) throws IOException {
-        List<NetlinkMessage> found = exchange(query, GET, ACKNOWLEDGE);
+        // Each pass queries every backend's route, and an acknowledgement would cost another system call for each.
+        List<NetlinkMessage> found = exchange(query, GET, 0);
         if (found.isEmpty()) {
             throw new RejectedException(LibC.ENOENT);
         }
@@ -142,8 +144,7 @@ final class Netlink implements AutoCloseable {
     private List<NetlinkMessage> exchange(NetlinkMessage request, int operation, int flags) throws IOException {
         ByteBuffer body = request.bytes();
         int length = HEADER_BYTES + body.remaining();
-        ByteBuffer bytes = buffer.getByteBuffer(0, BUFFER_BYTES).order(ByteOrder.nativeOrder());
-        bytes.putInt(length).putShort((short) (request.kind.newType + operation));
+        bytes.clear().putInt(length).putShort((short) (request.kind.newType + operation));
         bytes.putShort((short) (REQUEST | flags)).putLong(0).put(body);
         if (LibC.write(descriptor, Pointer.nativeValue(buffer), length) < 0) {
             throw new RejectedException(Native.getLastError());
@@ -162,8 +163,12 @@ final class Netlink implements AutoCloseable {
                     }
                     return found;
                 }
-                byte[] object = buffer.getByteArray(at + HEADER_BYTES, bytes.getInt(at) - HEADER_BYTES);
+                byte[] object = new byte[bytes.getInt(at) - HEADER_BYTES];
+                bytes.get(at + HEADER_BYTES, object);
                 found.add(new NetlinkMessage(request.kind, object));
+            }
+            if ((flags & (ACKNOWLEDGE | DUMP)) == 0) {
+                return found;
             }
         }
     }
