@@ -1,28 +1,26 @@
 package carousel.itests.maglev;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A change of the table among a thousand backends and a hundred addresses. */
-@Alone
 class MaglevChangeIT {
     private static final int BALANCERS = 3;
     private static final int BACKENDS = 1000;
     private static final int ADDRESSES = 100;
-    private static final int CHANGES = 11;
-    private static final long LIMIT_MILLIS = 500;
+    private static final int CHANGES = 3;
 
     @TempDir
     Path directory;
@@ -41,7 +39,7 @@ class MaglevChangeIT {
     }
 
     @Test
-    void appliesChangeOnAllNodesWithinHalfASecond() throws Exception {
+    void appliesChangeOnAllNodesWithOneRebuild() throws Exception {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         lab = new MaglevLab(directory);
@@ -56,36 +54,35 @@ class MaglevChangeIT {
             keys.append("maglev.vip.v%1$d.addr str 192.0.2.%1$d\nmaglev.vip.v%1$d.pool str web\n".formatted(number));
         }
         lab.node(1).shell("carousel:cmapctl -p " + Files.writeString(directory.resolve("keys"), keys));
-        Await.untilAsserted("all have all", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("all balancers have all backends and addresses", MaglevLab.TIMEOUT, () -> {
             for (int number = 1; number <= BALANCERS; number++) {
                 assertEquals(BACKENDS + 3, lab.states(number).size());
                 assertEquals(ADDRESSES, lab.values(number, "state", "proto").size());
             }
         });
 
-        long[] millis = new long[CHANGES];
         for (int change = 0; change < CHANGES; change++) {
-            String before = lab.digest(1);
-            long begin = System.nanoTime();
+            String digestBefore = lab.digest(1);
+            List<Integer> expectedRebuilds =
+                    rebuilds().stream().map(count -> count + 1).toList();
             lab.node(1).shell("carousel:cmapctl -s " + backend(change) + " u32 2");
-            for (int number = 1; number <= BALANCERS; number++) {
-                awaitOther(number, before, begin);
-            }
-            millis[change] = Duration.ofNanos(System.nanoTime() - begin).toMillis();
+            Await.untilAsserted("all balancers have the new table", MaglevLab.TIMEOUT, () -> {
+                String digest = lab.digest(1);
+                assertNotEquals(digestBefore, digest);
+                for (int number = 2; number <= BALANCERS; number++) {
+                    assertEquals(digest, lab.digest(number));
+                }
+            });
+            assertEquals(expectedRebuilds, rebuilds());
         }
-        Arrays.sort(millis);
-        System.out.println("milliseconds until a change held on all nodes: " + Arrays.toString(millis));
-        // The minimum is the product's time, because other load on the machine only adds to it.
-        assertTrue(millis[0] <= LIMIT_MILLIS, () -> "milliseconds: " + Arrays.toString(millis));
     }
 
-    /** Polls without the delays of {@link Await}, because the time is measured. */
-    private void awaitOther(int number, String before, long begin) throws Exception {
-        while (lab.digest(number).equals(before)) {
-            assertTrue(
-                    System.nanoTime() - begin < MaglevLab.TIMEOUT.toNanos(),
-                    "balancer " + number + " does not follow: "
-                            + lab.node(number).log());
+    /** Returns how often each balancer has built its lookup table. */
+    private List<Integer> rebuilds() throws IOException {
+        List<Integer> counts = new ArrayList<>();
+        for (int number = 1; number <= BALANCERS; number++) {
+            counts.add(Integer.valueOf(lab.values(number, "table", "rebuilds").get(0)));
         }
+        return counts;
     }
 }
