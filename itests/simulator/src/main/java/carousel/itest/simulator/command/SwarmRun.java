@@ -49,6 +49,10 @@ final class SwarmRun {
         if (interactive) {
             progress.print("\r\033[K");
         }
+        if (done < seeds) {
+            throw new IllegalStateException(
+                    "Only " + done + " of " + seeds + " seeds finished, because a simulation thread failed.");
+        }
         violations.sort((a, b) -> Long.compare(a.seed(), b.seed()));
         return violations;
     }
