@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.cmap.CmapValue;
+import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.Satellites;
 import carousel.api.totem.RingId;
 import carousel.itest.support.TestNode;
 import carousel.itest.support.TestSatellite;
@@ -200,15 +204,24 @@ class ManySatellitesIT {
 
     @Test
     @Order(8)
-    void spreadAssignsSatellitesToRestartedParent() throws Exception {
+    void rebalancingAssignsSatellitesToRestartedParent() throws Exception {
         crowd.cluster.start(3);
         crowd.cluster.awaitRing();
         crowd.join(3, crowd.cluster.node(3).service(Cpg.class));
         crowd.awaitMembers(ALL);
         awaitOneList(1, 2, 3);
-        assertNull(crowd.held().get(3), "no satellite moves without a request");
-        SatelliteCrowd.command(crowd.cluster.node(3), "spread");
+        assertNull(crowd.held().get(3), "no satellite moves while rebalancing is off");
+        crowd.startRebalancing();
         crowd.awaitSpread(1, 2, 3);
+        Await.untilAsserted("the API and cmap show the new load", SatelliteCrowd.TIMEOUT, () -> {
+            TestNode node = crowd.cluster.node(1);
+            assertEquals(
+                    new SatelliteOverview.Parent(3, COUNT / 3, false),
+                    node.service(Satellites.class).overview().get().parents().get(2));
+            assertEquals(
+                    CmapValue.unsigned32(COUNT / 3),
+                    node.service(Icmap.class).get("runtime.satellites.parents.3.satellites"));
+        });
         crowd.awaitMembers(ALL);
         crowd.send(3, "all together");
         crowd.awaitLast("3 all together");

@@ -37,12 +37,20 @@ final class SatelliteCrowd implements AutoCloseable {
     SatelliteCrowd(int satellites) {
         cluster = TestCluster.of(3)
                 .satellites(satellites)
+                .set("satellites.rebalance", "no") // a satellite misses the messages that are sent while it moves
                 .tokenMillis(5000) // hundreds that begin at once hold up everything in this JVM
                 .distribution(Path.of(System.getProperty("full.dir")))
                 .timeout(TIMEOUT)
                 .start();
         cluster.awaitRing();
         cluster.awaitSatellites();
+    }
+
+    /** Turns on automatic rebalancing at its highest speed. */
+    void startRebalancing() {
+        cluster.reconfigure(plan -> plan.set("satellites.rebalance", "yes")
+                .set("satellites.rebalance_delay", "1")
+                .set("satellites.rebalance_rate", "16"));
     }
 
     TestSatellite satellite(int id) {

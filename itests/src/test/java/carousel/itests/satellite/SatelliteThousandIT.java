@@ -35,6 +35,8 @@ class SatelliteThousandIT {
             crowd.cluster.start(3);
             crowd.cluster.awaitRing();
             crowd.join(3, crowd.cluster.node(3).service(Cpg.class));
+            crowd.startRebalancing();
+            crowd.awaitSpread(1, 2, 3);
             crowd.awaitMembers(COUNT + 3);
             crowd.send(3, "back");
             crowd.awaitLast("3 back");

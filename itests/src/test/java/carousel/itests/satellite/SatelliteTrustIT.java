@@ -82,6 +82,13 @@ class SatelliteTrustIT {
                 () -> assertEquals("1001 (edge) parent 1", parent.shell("carousel:satellites"), parent::log));
     }
 
+    private static void awaitOutput(NodeProcess node, String command, String text) throws InterruptedException {
+        Await.untilAsserted(command + " prints " + text, NamespaceRing.TIMEOUT, () -> {
+            String output = node.shell(command);
+            assertTrue(output.contains(text), output);
+        });
+    }
+
     private String secret(String letter) throws IOException {
         return "secretfile: " + Files.writeString(directory.resolve(letter), letter.repeat(256));
     }
@@ -96,6 +103,9 @@ class SatelliteTrustIT {
                 () -> assertTrue(
                         parent.log().contains("Cannot connect to satellite 1001 (edge): it failed to authenticate"),
                         parent::log));
+        awaitOutput(parent, "carousel:satellites", "1001 (edge) has no parent: it failed to authenticate");
+        awaitOutput(parent, "carousel:satellites --json", "\"state\": \"authentication_failed\"");
+        awaitOutput(parent, "carousel:cmapctl runtime.satellites.", "1001.reason (str) = it failed to authenticate");
         configure(1, secret("a"));
         parent.shell("carousel:cfgtool -R");
         awaitHeld(parent);
@@ -128,6 +138,8 @@ class SatelliteTrustIT {
             assertTrue(satellite.log().contains("edge.pem expires at"), satellite::log);
             assertTrue(parent.log().contains("\"CN=edge\" of the peer expires at"), parent::log);
         });
+        awaitOutput(parent, "carousel:satellites", "1001 (edge) parent 1; its certificate expires at");
+        awaitOutput(parent, "carousel:satellites status", "ca.pem expires at");
     }
 
     private void make(String commands) throws IOException, InterruptedException {

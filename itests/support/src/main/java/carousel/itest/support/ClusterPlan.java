@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ public final class ClusterPlan {
     private final TreeSet<Integer> external = new TreeSet<>();
     private final List<Path> deployed = new ArrayList<>();
     private final List<String> shared = new ArrayList<>();
+    private final Map<String, String> satelliteKeys = new TreeMap<>();
     private @Nullable NodeBundles bundles;
     private int links = 1;
     private int satellites;
@@ -71,6 +74,7 @@ public final class ClusterPlan {
         external.addAll(other.external);
         deployed.addAll(other.deployed);
         shared.addAll(other.shared);
+        satelliteKeys.putAll(other.satelliteKeys);
         bundles = other.bundles;
         links = other.links;
         satellites = other.satellites;
@@ -82,11 +86,15 @@ public final class ClusterPlan {
      *
      * @param key the section and key, for example {@code totem.knet_compression_model}
      * @param value the value as it would appear in the file
-     * @throws IllegalArgumentException if the section is not one of totem, quorum, logging, system, resources and cfg,
-     *     or if the value spans several lines
+     * @throws IllegalArgumentException if the section is not one of totem, quorum, logging, system, resources, cfg and
+     *     satellites, or if the value spans several lines
      */
     public ClusterPlan set(String key, String value) {
-        text.set(key, value);
+        if (key.matches("satellites\\.\\w+") && value.lines().count() <= 1) {
+            satelliteKeys.put(key.substring(key.indexOf('.') + 1), value);
+        } else {
+            text.set(key, value);
+        }
         return this;
     }
 
@@ -299,9 +307,11 @@ public final class ClusterPlan {
             members.add(new ConfigurationText.Member(node, TestCluster.name(node), addresses));
         }
         String nodesOnly = text.text(members, LoopbackNetwork.LINK_KEYS);
+        StringBuilder keys = new StringBuilder();
+        satelliteKeys.forEach((key, value) -> keys.append("    " + key + ": " + value + "\n"));
         return satellites == 0
                 ? nodesOnly
-                : nodesOnly + "satellites {\n    satellite {\n        nodeid: " + FIRST_SATELLITE
+                : nodesOnly + "satellites {\n" + keys + "    satellite {\n        nodeid: " + FIRST_SATELLITE
                         + "\n        address: "
                         + network.satellite(0).getHostAddress() + "\n        port: " + LoopbackNetwork.PORT
                         + "\n        count: " + satellites + "\n    }\n}\n";

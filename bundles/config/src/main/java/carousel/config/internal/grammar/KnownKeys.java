@@ -89,7 +89,7 @@ final class KnownKeys {
                         + " warn_signal stop_timeout restart_delay restart_max_delay restart_settling restart_limit"
                         + " final_statuses spare user group singleton folder restart_pause restart_longest_pause");
         section(ENVIRONMENT, "");
-        section("satellites", "secretfile certfile keyfile cafile");
+        section("satellites", "secretfile certfile keyfile cafile rebalance rebalance_delay rebalance_rate");
         section(SATELLITE, "nodeid address port count parents cmap_read cmap_write");
         section(MAGLEV, "");
         section("nozzle", "name ipaddr ipprefix macaddr");

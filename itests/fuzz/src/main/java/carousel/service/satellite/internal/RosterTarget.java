@@ -1,5 +1,6 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.satellite.SatelliteStatus;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
@@ -67,6 +68,12 @@ public final class RosterTarget {
         }
 
         @Override
+        public void noticeReceived(int sender, Notice notice) {
+            Violation.require(
+                    notice.equals(NoticeCodec.decode(NoticeCodec.encode(notice))), "a notice changes when encoded");
+        }
+
+        @Override
         public void changed() {
             if (!roster.isComplete()) {
                 return;
@@ -89,9 +96,18 @@ public final class RosterTarget {
     /** Returns well-formed inputs. */
     public static List<byte[]> seeds() {
         ByteBuffer state = RosterMessage.of(Kind.STATE, 0, List.of(1003, 1004)).bytes();
-        return Stream.of(Kind.values())
-                .map(kind -> GroupInput.of(
-                        state, RosterMessage.of(kind, 1, List.of(1001, 1003)).bytes()))
+        Stream<Notice> notices = Stream.of(
+                new Notice.Report(true, true, Map.of(1, 2), Set.of(1003)),
+                new Notice.Take(List.of(1002)),
+                new Notice.Unpin(1003),
+                new Notice.Outcomes(
+                        Map.of(1001, new Notice.Outcome(SatelliteStatus.State.UNREACHABLE, "refused", null))));
+        return Stream.concat(
+                        Stream.of(Kind.values())
+                                .map(kind -> RosterMessage.of(kind, 1, List.of(1001, 1003))
+                                        .bytes()),
+                        notices.map(NoticeCodec::encode))
+                .map(message -> GroupInput.of(state, message))
                 .toList();
     }
 }

@@ -3,13 +3,16 @@ package carousel.service.satellite.internal;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupRelay;
 import carousel.api.quorum.QuorumState;
+import carousel.api.satellite.SatelliteOverview;
 import carousel.api.service.ClusterService;
+import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import carousel.service.satellite.internal.RosterMessage.Kind;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -63,7 +66,10 @@ public final class AssembledParent {
         Connections connections = service.connections();
         Map<Integer, Integer> parents = new TreeMap<>();
         if (connections != null) {
-            connections.assignments().forEach((satellite, parent) -> parents.put(satellite.nodeId(), parent));
+            connections
+                    .overview()
+                    .satellites()
+                    .forEach(satellite -> parents.put(satellite.nodeId(), satellite.parentId()));
         }
         return parents;
     }
@@ -74,5 +80,29 @@ public final class AssembledParent {
         if (connections != null && connections.isParent(parent)) {
             connections.submit(RosterMessage.of(Kind.MOVE, parent, List.of(satellite)));
         }
+    }
+
+    /** Returns the satellites as this running parent sees them. Call on the loop. */
+    public SatelliteOverview overview() {
+        return running().overview();
+    }
+
+    /** Sends the node's new quorum state to its satellites. Call on the loop. */
+    public void quorumChanged(QuorumState state) {
+        service.broadcast(new Frame.Quorum(state));
+    }
+
+    /** Drains or resumes a parent. Call on the loop. */
+    public void setDraining(int parent, boolean isDraining) {
+        running().submit(RosterMessage.of(isDraining ? Kind.DRAIN : Kind.RESUME, parent, List.of()));
+    }
+
+    /** Removes a satellite's pin. Call on the loop. */
+    public void unpin(int satellite) {
+        running().unpin(satellite);
+    }
+
+    private Connections running() {
+        return Objects.requireNonNull(service.connections(), "the parent is not running");
     }
 }

@@ -12,6 +12,7 @@ final class ReadOnlyKeys {
             "runtime.services.",
             "runtime.config.",
             "runtime.totem.",
+            "runtime.satellites.",
             "uidgid.config.",
             "system.",
             "nodelist.",

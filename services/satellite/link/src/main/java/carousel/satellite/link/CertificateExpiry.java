@@ -1,5 +1,6 @@
 package carousel.satellite.link;
 
+import carousel.api.satellite.SatelliteOverview;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -20,8 +21,6 @@ public record CertificateExpiry(String certificate, Instant notAfter) {
     /** How often a warning about a certificate is repeated. */
     public static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
-    private static final Duration WARNING_PERIOD = Duration.ofDays(30);
-
     static CertificateExpiry of(X509Certificate certificate, String origin) {
         return new CertificateExpiry(
                 "\"" + PeerText.printable(certificate.getSubjectX500Principal().getName()) + "\" " + origin,
@@ -33,6 +32,17 @@ public record CertificateExpiry(String certificate, Instant notAfter) {
         List<CertificateExpiry> all = new ArrayList<>();
         addAll(all, session.getPeerCertificates(), "of the peer");
         addAll(all, session.getLocalCertificates(), "of this node");
+        return earliest(all);
+    }
+
+    /** Returns the peer's certificate that expires first, or null if it has none. */
+    static @Nullable CertificateExpiry firstOfPeer(SSLSession session) throws SSLPeerUnverifiedException {
+        List<CertificateExpiry> all = new ArrayList<>();
+        addAll(all, session.getPeerCertificates(), "of the peer");
+        return earliest(all);
+    }
+
+    private static @Nullable CertificateExpiry earliest(List<CertificateExpiry> all) {
         return all.stream()
                 .min(Comparator.comparing(CertificateExpiry::notAfter))
                 .orElse(null);
@@ -55,7 +65,7 @@ public record CertificateExpiry(String certificate, Instant notAfter) {
 
     /** Returns whether the certificate expires within 30 days or has expired. */
     public boolean isNear(Instant now) {
-        return hasPassed(now.plus(WARNING_PERIOD));
+        return hasPassed(now.plus(SatelliteOverview.CERTIFICATE_WARNING_PERIOD));
     }
 
     /** Returns text for a log message: when the certificate expires, and how to replace it. */

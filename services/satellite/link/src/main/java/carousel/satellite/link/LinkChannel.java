@@ -83,6 +83,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
 
     private boolean hasAuthenticationFailed;
     private @Nullable CertificateExpiry expiry;
+    private @Nullable CertificateExpiry peerExpiry;
     private @Nullable Future<?> expiryCheck;
 
     /** Frames queued until {@link #flush}. Copying them is cheaper than passing each through the pipeline. */
@@ -156,6 +157,11 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Returns the certificate of either end that expires first, or null before the handshake. */
     public @Nullable CertificateExpiry expiry() {
         return expiry;
+    }
+
+    /** Returns the peer's certificate that expires first, or null before the handshake. */
+    public @Nullable CertificateExpiry peerExpiry() {
+        return peerExpiry;
     }
 
     /** Returns whether a peer accepts an encoded frame of this length. */
@@ -289,6 +295,9 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         try {
             expiry = tls == null ? null : CertificateExpiry.first(tls.engine().getSession());
+            peerExpiry = tls == null
+                    ? null
+                    : CertificateExpiry.firstOfPeer(tls.engine().getSession());
         } catch (SSLPeerUnverifiedException e) {
             fail(e);
         }

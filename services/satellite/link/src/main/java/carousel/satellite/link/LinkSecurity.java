@@ -108,7 +108,7 @@ public final class LinkSecurity {
     }
 
     /** Returns the expiry of each certificate in this node's files. */
-    List<CertificateExpiry> expiries() {
+    public List<CertificateExpiry> expiries() {
         return expiries;
     }
 

@@ -71,6 +71,7 @@ final class Connection implements LinkChannel.Listener {
     private volatile State state = State.CONNECTING;
     private int polls;
     private boolean isStandby;
+    private boolean isClosedOnPurpose;
     private @Nullable LinkChannel channel;
     private @Nullable SatelliteRequestHandler requestHandler;
     private final List<ByteBuffer> joins = new ArrayList<>();
@@ -115,15 +116,20 @@ final class Connection implements LinkChannel.Listener {
         return state == State.MEMBER;
     }
 
+    /** Returns whether the connection has ended for another reason than a move or a reload. */
+    boolean hasFailed() {
+        return state == State.CLOSED && !isClosedOnPurpose;
+    }
+
     /** Returns whether the connection ended because a key or certificate was rejected or had expired. */
     boolean hasAuthenticationFailed() {
         return channel != null && channel.hasAuthenticationFailed();
     }
 
-    /** Returns the certificate of either end that expires first, or null before the handshake. */
+    /** Returns the satellite's certificate that expires first, or null before the handshake. */
     @Nullable
     CertificateExpiry expiry() {
-        return channel == null ? null : channel.expiry();
+        return channel == null ? null : channel.peerExpiry();
     }
 
     /** Counts one periodic check, and returns whether the connection setup has timed out. */
@@ -146,6 +152,7 @@ final class Connection implements LinkChannel.Listener {
 
     /** Closes the connection and sends the reason to the satellite. */
     void close(Reason reason, String message) {
+        isClosedOnPurpose = reason == Reason.LEAVE;
         if (channel != null) {
             channel.reject(message);
         }

@@ -1,13 +1,19 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupRelay;
 import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.QuorumState;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
+import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.Frame;
 import carousel.service.satellite.internal.RosterMessage.Kind;
 import java.time.Instant;
@@ -15,6 +21,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,10 +40,14 @@ import org.slf4j.event.Level;
  * Connects to the satellites that the roster assigns to this node, and disconnects the others. Use it on the event loop
  * only.
  */
-final class Connections implements Connection.Owner, ParentGroup.Owner {
+final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalancer.Owner {
     /** The node's services that satellites use. */
     interface OtherServices extends SatelliteRequestHandler.Services {
         QuorumState quorum();
+
+        default @Nullable Icmap icmap() {
+            return null;
+        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
@@ -62,6 +73,9 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
     private final LoopTimer poll;
     private final Dialler dialler;
     private final ConnectionLog log;
+    private final Rebalancer rebalancer;
+    private final SatelliteList list;
+    private final SatelliteKeys keys = new SatelliteKeys();
 
     private final Map<Integer, Connection> connections = new TreeMap<>();
     /** The failed attempts since each satellite was last connected. */
@@ -75,6 +89,9 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
 
     private List<Integer> members = List.of();
     private RingId ring = RingId.NONE;
+
+    /** The cached result of {@link #overview}, or null after a change. */
+    private @Nullable SatelliteOverview overview;
 
     private int recentJoins;
 
@@ -90,14 +107,16 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
             GroupRelay relay,
             Dialler dialler,
             OtherServices services,
-            SortedMap<Integer, Satellite> satellites) {
+            SatelliteSettings settings) {
         this.node = node;
         this.relay = relay;
         this.dialler = dialler;
         this.services = services;
         log = new ConnectionLog(node.loop()::nanoTime, LOG::warn);
-        roster = new Roster(satellites);
+        roster = new Roster(settings.satellites());
         standbys = new Standbys(satellite -> new Connection(satellite, relay, this));
+        list = new SatelliteList(roster);
+        rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), this);
         relay.setListener(new FanOut(node.loop(), connections));
         poll = node.loop().newTimer(this::poll);
         poll.start(POLL_NANOS);
@@ -114,6 +133,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
                 .forEach(connection -> connection.close(Reason.NODEDOWN, "the parent is stopping"));
         relay.removeListener();
         parents.close();
+        keys.close();
     }
 
     void ringFormed(RingId newRing, List<Integer> newMembers) {
@@ -122,7 +142,8 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
     }
 
     /** Applies the satellites of a reloaded configuration. */
-    void configure(SortedMap<Integer, Satellite> satellites) {
+    void configure(SatelliteSettings settings) {
+        SortedMap<Integer, Satellite> satellites = settings.satellites();
         log.reset();
         standbys.keepOnly(Set.of()); // reconnect: addresses and rights may have changed
         for (Connection connection : List.copyOf(connections.values())) {
@@ -134,6 +155,8 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
             }
         }
         roster.configure(satellites);
+        rebalancer.configure(settings.rebalance());
+        overview = null;
         parents.sendState();
     }
 
@@ -144,6 +167,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
 
     /** Closes all connections, including those in their handshake, and reconnects. */
     void credentialsChanged() {
+        overview = null;
         standbys.keepOnly(Set.of());
         List.copyOf(connections.values())
                 .forEach(connection -> connection.close(Reason.LEAVE, "the parent's key or certificates changed"));
@@ -232,11 +256,37 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
             unreached.clear();
         }
         changed();
-        if (dialler.isReady() && roster.isComplete() && recentJoins < BUSY_JOINS_PER_POLL) {
-            standbys.poll(roster.standbySatellites(node.nodeId()), dialler);
+        rebalancer.poll(services.quorum().quorate());
+        Set<Satellite> wanted = new LinkedHashSet<>(rebalancer.incoming());
+        if (dialler.isReady() && roster.isComplete() && (recentJoins < BUSY_JOINS_PER_POLL || !wanted.isEmpty())) {
+            wanted.addAll(roster.standbySatellites(node.nodeId()));
+            standbys.poll(wanted, dialler);
         }
         recentJoins = 0;
         log.checkExpiry(connections.values(), Instant.now());
+        list.flush(parents::send);
+        keys.publish(services.icmap(), overview());
+    }
+
+    @Override
+    public void send(Notice notice) {
+        parents.send(notice);
+    }
+
+    @Override
+    public void parentsChanged(Collection<Integer> left) {
+        overview = null;
+        rebalancer.parentsChanged(left);
+    }
+
+    @Override
+    public void noticeReceived(int sender, Notice notice) {
+        overview = null;
+        if (notice instanceof Notice.Outcomes outcomes) {
+            list.received(sender, outcomes);
+        } else {
+            rebalancer.received(sender, notice);
+        }
     }
 
     @Override
@@ -254,7 +304,12 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
 
     @Override
     public void requestReceived(RosterMessage request) {
+        overview = null;
+        list.received(request);
+        rebalancer.received(request);
         switch (request.kind()) {
+            case STATE ->
+                connections.values().stream().filter(Connection::isMember).forEach(this::reportConnected);
             case MOVE -> request.satellites().forEach(satellite -> release(satellite, request.argument()));
             case SPREAD -> isSpreadWanted = true;
             case DRAIN, RESUME -> {
@@ -270,12 +325,15 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
     }
 
     /** Releases a connected satellite to another parent, or to any parent if {@code next} is 0. */
-    private void release(int satellite, int next) {
+    @Override
+    public boolean release(int satellite, int next) {
         Connection connection = connections.get(satellite);
         if (connection != null && connection.isMember() && next != node.nodeId()) {
             moves.put(satellite, next);
             connection.close(Reason.LEAVE, "it is moving to another parent");
+            return true;
         }
+        return false;
     }
 
     // ---- called by Connection
@@ -301,7 +359,14 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         LOG.info("Satellite {} is here: it has connected to this parent", connection.satellite());
         connection.send(new Frame.Quorum(services.quorum()));
         parents.send(Kind.HELD, 0, id);
+        reportConnected(connection);
         scheduleReconcile();
+    }
+
+    private void reportConnected(Connection connection) {
+        // A certificate that is derived from a cluster key or join secret never needs renewal.
+        CertificateExpiry expiry = dialler.certificates().isEmpty() ? null : connection.expiry();
+        list.connected(connection.satellite().nodeId(), expiry == null ? null : expiry.notAfter());
     }
 
     @Override
@@ -321,9 +386,13 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         if (!connections.remove(id, connection) || closed) {
             return;
         }
+        if (connection.hasFailed()) {
+            list.failed(id, connection.hasAuthenticationFailed(), reason);
+        }
         if (wasMember) {
-            LOG.warn("Satellite {} disconnected: {}", connection.satellite(), reason);
             Integer next = moves.remove(id);
+            LOG.atLevel(next == null ? Level.WARN : Level.INFO)
+                    .log("Satellite {} disconnected: {}", connection.satellite(), reason);
             parents.send(Kind.RELEASED, next == null ? 0 : next, id);
         } else {
             int attempts = failures.merge(id, 1, Integer::sum);
@@ -345,12 +414,16 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         connections.values().forEach(connection -> connection.send(frame));
     }
 
-    // ---- for the shell command
+    // ---- queries and requests
 
-    /** Returns a line that counts this node's standby connections. */
-    String standbySummary() {
-        return "standing by for " + standbys.ready() + " of "
-                + roster.standbySatellites(node.nodeId()).size() + " satellites";
+    /** The number of standby connections that this node has, and the number that it should have. */
+    record StandbyCount(int ready, int wanted) {}
+
+    StandbyCount standbyCount() {
+        Set<Satellite> wanted = roster.standbySatellites(node.nodeId());
+        long ready =
+                wanted.stream().map(Satellite::nodeId).filter(standbys::isReady).count();
+        return new StandbyCount((int) ready, wanted.size());
     }
 
     /** Returns the configuration of a satellite, or null if there is none with this id. */
@@ -363,30 +436,44 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         return roster.isParent(nodeId);
     }
 
-    /** Returns the parent of each satellite, or 0 if it has none. */
-    SortedMap<Satellite, Integer> assignments() {
-        SortedMap<Satellite, Integer> parentsOf = new TreeMap<>();
-        SortedMap<Integer, Integer> holders = roster.holders();
-        roster.satellites().forEach((id, satellite) -> parentsOf.put(satellite, holders.getOrDefault(id, 0)));
-        return parentsOf;
+    SatelliteOverview overview() {
+        Rebalancing rebalancing = rebalancer.status();
+        if (overview == null || !overview.rebalancing().equals(rebalancing)) {
+            List<SatelliteOverview.Certificate> certificates = dialler.certificates().stream()
+                    .map(expiry -> new SatelliteOverview.Certificate(expiry.certificate(), expiry.notAfter()))
+                    .toList();
+            overview = new SatelliteOverview(
+                    list.satellites(rebalancer.pins()), list.parents(), rebalancing, certificates);
+        }
+        return overview;
     }
 
     /**
      * Sends an administrator's request to all parents.
      *
-     * @throws IllegalArgumentException with a message for the user if the request names an unknown satellite or parent
+     * @throws CorosyncException with a message for the user if the request names an unknown satellite or parent
      */
     void submit(RosterMessage request) {
-        for (int satellite : request.satellites()) {
-            if (roster.satellite(satellite) == null) {
-                throw new IllegalArgumentException(
-                        "There is no satellite " + satellite + "; carousel:satellites lists all.");
-            }
-        }
+        request.satellites().forEach(this::requireSatellite);
         if (request.kind() != Kind.SPREAD && !isParent(request.argument())) {
-            throw new IllegalArgumentException(
-                    "Node " + request.argument() + " is not a parent. The parents are " + roster.parents());
+            throw new CorosyncException(
+                    CorosyncStatus.INVALID_PARAM,
+                    "Node " + Integer.toUnsignedString(request.argument()) + " is not a parent. The parents are "
+                            + roster.parents());
         }
         parents.send(request);
+    }
+
+    void unpin(int satellite) {
+        requireSatellite(satellite);
+        parents.send(new Notice.Unpin(satellite));
+    }
+
+    private void requireSatellite(int satellite) {
+        if (roster.satellite(satellite) == null) {
+            throw new CorosyncException(
+                    CorosyncStatus.INVALID_PARAM,
+                    "There is no satellite " + satellite + "; carousel satellites lists all.");
+        }
     }
 }

@@ -2,8 +2,10 @@ package carousel.service.satellite.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.loop.EventLoop;
+import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.LinkCredentials;
 import java.io.IOException;
+import java.util.List;
 
 /** Connects to satellites. Event loop only. The default methods are for a dialler that needs no credentials. */
 interface Dialler {
@@ -21,6 +23,11 @@ interface Dialler {
     /** Returns whether satellites must authenticate with the cluster key. */
     default boolean usesClusterKey() {
         return false;
+    }
+
+    /** Returns the certificates in this node's files. There are none with a cluster key or join secret. */
+    default List<CertificateExpiry> certificates() {
+        return List.of();
     }
 
     /** Stops loading credentials and checking their expiry. */

@@ -3,6 +3,7 @@ package carousel.service.satellite.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.loop.EventLoop;
 import carousel.loop.NettyEventLoop;
+import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkFailure;
@@ -17,6 +18,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ForkJoinPool;
 import javax.net.ssl.SSLException;
@@ -53,6 +55,12 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
     public boolean usesClusterKey() {
         LinkSecurity security = credentials.current();
         return security != null && security.usesClusterKey();
+    }
+
+    @Override
+    public List<CertificateExpiry> certificates() {
+        LinkSecurity security = credentials.current();
+        return security == null ? List.of() : security.expiries();
     }
 
     @Override

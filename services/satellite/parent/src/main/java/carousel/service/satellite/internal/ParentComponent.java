@@ -3,6 +3,7 @@ package carousel.service.satellite.internal;
 import carousel.api.cfg.AddressSource;
 import carousel.api.cfg.Cfg;
 import carousel.api.cmap.Cmap;
+import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupRelay;
 import carousel.api.loop.EventLoop;
@@ -50,6 +51,9 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Quorum quorum;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Icmap icmap;
+
     @Activate
     public ParentComponent(
             BundleContext bundle, @Reference EventLoop loop, @Reference Cpg cpg, @Reference GroupRelay relay) {
@@ -84,6 +88,11 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
     }
 
     @Override
+    public @Nullable Icmap icmap() {
+        return icmap;
+    }
+
+    @Override
     public @Nullable Votequorum votequorum() {
         return votequorum;
     }
@@ -98,7 +107,7 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
         loop.tryExecute(() -> service.broadcast(new Frame.Membership(change)));
     }
 
-    /** Returns the service for the shell command. Use it only on the event loop. */
+    /** Returns the service. Use it only on the event loop. */
     SatelliteService service() {
         return service;
     }

@@ -38,6 +38,12 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
          */
         void requestReceived(RosterMessage request);
 
+        /** Handles a notice from a parent, which may be this one. */
+        default void noticeReceived(int sender, Notice notice) {}
+
+        /** Signals that parents have joined or left. */
+        default void parentsChanged(Collection<Integer> left) {}
+
         /** Signals that the roster has changed. */
         void changed();
     }
@@ -77,17 +83,26 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
         unsent.add(message);
     }
 
+    /** Sends a notice to all parents, after the queued messages. */
+    void send(Notice notice) {
+        sendQueued();
+        multicast(NoticeCodec.encode(notice), "a notice");
+    }
+
     private void sendQueued() {
         for (RosterMessage message = unsent.poll(); message != null; message = unsent.poll()) {
-            String text = message.toString();
-            Futures.logFailure(
-                    session.multicast(message.bytes()).exceptionally(failure -> {
-                        LOG.warn("Cannot send {} to the other parents: {}", text, failure.getMessage());
-                        return null;
-                    }),
-                    LOG,
-                    "Sending to the other parents");
+            multicast(message.bytes(), message.toString());
         }
+    }
+
+    private void multicast(ByteBuffer bytes, String description) {
+        Futures.logFailure(
+                session.multicast(bytes).exceptionally(failure -> {
+                    LOG.warn("Cannot send {} to the other parents: {}", description, failure.getMessage());
+                    return null;
+                }),
+                LOG,
+                "Sending to the other parents");
     }
 
     /** Sends this node's complete state to all parents. Call it after a change that has no message type of its own. */
@@ -111,19 +126,33 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
         if (change.startsStateExchange() && present.contains(nodeId)) {
             sendState();
         }
+        owner.parentsChanged(change.participants().left().stream()
+                .map(left -> left.member().nodeId())
+                .toList());
         owner.changed();
     }
 
     @Override
     public void delivered(GroupMember sender, ByteBuffer bytes) {
-        RosterMessage message;
+        RosterMessage message = null;
+        Notice notice = null;
         try {
-            message = RosterMessage.read(bytes);
+            if (NoticeCodec.isNotice(bytes)) {
+                notice = NoticeCodec.decode(bytes);
+            } else {
+                message = RosterMessage.read(bytes);
+            }
         } catch (IllegalArgumentException e) {
             LOG.warn("Dropped a malformed message from member {} of the group {}: {}", sender, GROUP, e.getMessage());
-            return;
         }
-        int parent = sender.nodeId();
+        if (message != null) {
+            apply(sender.nodeId(), message);
+        } else if (notice != null && roster.isParent(sender.nodeId())) {
+            owner.noticeReceived(sender.nodeId(), notice);
+        }
+    }
+
+    private void apply(int parent, RosterMessage message) {
         Consumer<Integer> each = switch (message.kind()) {
             case HELD -> satellite -> roster.held(parent, satellite);
             case RELEASED -> satellite -> roster.released(parent, satellite, message.argument());

@@ -186,6 +186,20 @@ final class Roster {
         return holders.getOrDefault(satellite, 0);
     }
 
+    /** Returns the parent that is to connect to the satellite, or 0. */
+    int connector(int satellite) {
+        return connectors.getOrDefault(satellite, 0);
+    }
+
+    /** Returns the parent to which the satellite is being moved, or 0. */
+    int requestedParent(int satellite) {
+        return requestedParents.getOrDefault(satellite, 0);
+    }
+
+    boolean isDraining(int parent) {
+        return draining.contains(parent);
+    }
+
     /** Returns the parent of each satellite that has one. */
     SortedMap<Integer, Integer> holders() {
         return new TreeMap<>(holders);

@@ -34,6 +34,11 @@ record Satellite(int nodeId, String name, InetSocketAddress address, List<Intege
         return (mixed >>> Integer.SIZE) + (parents.contains(parent) ? 1L << Integer.SIZE : 0);
     }
 
+    String hostAndPort() {
+        String host = address.getHostString();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+    }
+
     @Override
     public int compareTo(Satellite other) {
         return Integer.compare(nodeId, other.nodeId);

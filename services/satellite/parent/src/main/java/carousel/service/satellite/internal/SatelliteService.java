@@ -58,7 +58,7 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
     /** Applies a configuration. The node becomes a parent with the first configuration that names satellites. */
     private void configure(ServiceContext present, ClusterConfiguration configuration) {
         SatelliteSettings settings = SatelliteSettings.of(configuration);
-        settings.problems().forEach(problem -> LOG.error("Ignoring an invalid section of corosync.conf: {}", problem));
+        settings.problems().forEach(problem -> LOG.error("Ignoring an invalid part of corosync.conf: {}", problem));
         Connections parent = connections;
         if (parent == null && settings.satellites().isEmpty()) {
             return;
@@ -66,7 +66,7 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
         if (parent == null) {
             try {
                 Dialler dialler = diallerFactory.create(present.loop(), this);
-                parent = new Connections(present, cpg, relay, dialler, services, settings.satellites());
+                parent = new Connections(present, cpg, relay, dialler, services, settings);
             } catch (IOException e) {
                 LOG.error("This node cannot be a parent of satellites: {}", e.getMessage());
                 return;
@@ -74,7 +74,7 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
             parent.ringFormed(ring, members);
             connections = parent;
         } else {
-            parent.configure(settings.satellites());
+            parent.configure(settings);
         }
         parent.loadCredentials(configuration);
     }

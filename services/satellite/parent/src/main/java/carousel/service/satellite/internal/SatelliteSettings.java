@@ -6,7 +6,9 @@ import carousel.satellite.link.LinkSockets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param satellites the satellites by node id
- * @param problems an error message for each section that was skipped
+ * @param problems an error message for each section or key that was skipped
  */
-record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> problems) {
+record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSettings rebalance, List<String> problems) {
     static final String SECTION = "satellites.";
 
     /** The upper limit for node ids, ports and the number of satellites in one section. */
@@ -79,7 +81,27 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
                 problems.add(SECTION + section + ": " + e.getMessage());
             }
         }
-        return new SatelliteSettings(satellites, problems);
+        RebalanceSettings rebalance = RebalanceSettings.OFF;
+        try {
+            rebalance = readRebalance(new Section(SECTION, keys));
+        } catch (IllegalArgumentException e) {
+            problems.add(SECTION + e.getMessage() + "; automatic rebalancing is off");
+        }
+        return new SatelliteSettings(satellites, rebalance, problems);
+    }
+
+    private static RebalanceSettings readRebalance(Section section) {
+        String enabled = Objects.requireNonNullElse(section.text("rebalance"), "yes");
+        boolean isEnabled = switch (enabled.toLowerCase(Locale.ROOT)) {
+            case "yes", "on" -> true;
+            case "no", "off" -> false;
+            default -> throw new IllegalArgumentException("rebalance is \"" + enabled + "\", expected yes or no");
+        };
+        RebalanceSettings defaults = RebalanceSettings.DEFAULT;
+        return new RebalanceSettings(
+                isEnabled,
+                section.number("rebalance_delay", defaults.delaySeconds(), RebalanceSettings.MAX_DELAY_SECONDS),
+                section.number("rebalance_rate", defaults.movesPerSecond(), Standbys.MAX_CONCURRENT_CONNECTS));
     }
 
     private record Section(String prefix, NavigableMap<String, String> keys) {

@@ -1,13 +1,18 @@
 package carousel.service.satellite.internal;
 
-import carousel.service.satellite.internal.RosterMessage.Kind;
+import carousel.api.CorosyncException;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteStatus;
+import carousel.text.Json.JsonObject;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
+import java.time.Instant;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.felix.service.command.Descriptor;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -20,83 +25,104 @@ import org.osgi.service.component.annotations.Reference;
         service = SatellitesCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=satellites"})
 public final class SatellitesCommand {
-    private static final String USAGE = """
-            usage: satellites [standby | move SATELLITE PARENT | drain PARENT | resume PARENT | spread]
-            Lists the satellites and their parents, or reassigns satellites. SATELLITE and PARENT are node ids.""";
-    private static final long TIMEOUT_SECONDS = 5;
+    private static final String HELP = """
+            Lists the satellites, or assigns them to parents.
 
-    private final ParentComponent component;
+            Usage:
+              satellites [list] [--json]        List each satellite's parent, or why it has none.
+              satellites status [--json]        Show the parents, rebalancing and certificates.
+              satellites standby [--json]       Count this node's connections for failover.
+              satellites move SATELLITE PARENT  Move a satellite to a parent, and pin it there.
+              satellites unpin SATELLITE        Let rebalancing move a satellite again.
+              satellites drain PARENT           Move all satellites off a parent, and give it no more.
+              satellites resume PARENT          Let a drained parent take satellites again.
+              satellites spread                 Remove all pins, and even out the satellites now.
+
+            SATELLITE and PARENT are node ids. When a satellite moves, its processes leave their groups
+            and join them again.
+
+            Options:
+              --json  Print JSON.
+
+            Examples:
+              satellites move 1001 3
+              satellites drain 2""";
+    private static final long TIMEOUT_SECONDS = 5;
+    private static final long MAX_NODE_ID = 0xFFFF_FFFFL;
+
+    private final SatellitesComponent service;
 
     @Activate
-    public SatellitesCommand(@Reference ParentComponent component) {
-        this.component = component;
+    public SatellitesCommand(@Reference ParentComponent parent) {
+        service = new SatellitesComponent(parent);
     }
 
-    @Descriptor(USAGE)
-    public String satellites(@Descriptor("sub-command and node ids") String... arguments) throws InterruptedException {
-        if (arguments.length == 0) {
-            return queryOnLoop(SatellitesCommand::list);
+    @Descriptor(HELP)
+    public String satellites(String... arguments) throws CommandFailure, InterruptedException {
+        CommandLine line = CommandLine.parse(HELP, arguments);
+        if (line.isHelp()) {
+            return HELP;
         }
-        if (List.of(arguments).equals(List.of("standby"))) {
-            return queryOnLoop(Connections::standbySummary);
-        }
-        RosterMessage request = request(List.of(arguments));
-        return queryOnLoop(connections -> {
-            connections.submit(request);
-            return "request sent to the parents";
-        });
+        return switch (line.subcommand()) {
+            case "standby" -> standby(line.isJson());
+            case "move" -> request(service.move(id(line, "SATELLITE", 0), id(line, "PARENT", 1)));
+            case "unpin" -> request(service.unpin(id(line, "SATELLITE", 0)));
+            case "drain" -> request(service.drain(id(line, "PARENT", 0)));
+            case "resume" -> request(service.resume(id(line, "PARENT", 0)));
+            case "spread" -> request(service.spread());
+            default -> overview(line);
+        };
     }
 
-    private static RosterMessage request(List<String> arguments) {
+    /** Returns the values that the Tab key offers for a placeholder of the help text. */
+    public List<String> complete(String placeholder) throws InterruptedException {
         try {
-            int first = arguments.size() > 1 ? Integer.parseInt(arguments.get(1)) : 0;
-            if (arguments.size() == 3 && arguments.get(0).equals("move")) {
-                return RosterMessage.of(Kind.MOVE, Integer.parseInt(arguments.get(2)), List.of(first));
-            }
-            if (arguments.size() == 2 && arguments.get(0).equals("drain")) {
-                return RosterMessage.of(Kind.DRAIN, first, List.of());
-            }
-            if (arguments.size() == 2 && arguments.get(0).equals("resume")) {
-                return RosterMessage.of(Kind.RESUME, first, List.of());
-            }
-            if (arguments.equals(List.of("spread"))) {
-                return RosterMessage.of(Kind.SPREAD, 0, List.of());
-            }
-        } catch (NumberFormatException e) {
-            // reported as a usage error below
+            SatelliteOverview overview = await(service.overview());
+            Stream<Integer> ids = placeholder.equals("PARENT")
+                    ? overview.parents().stream().map(SatelliteOverview.Parent::nodeId)
+                    : overview.satellites().stream().map(SatelliteStatus::nodeId);
+            return ids.map(id -> Integer.toUnsignedString(id)).toList();
+        } catch (CommandFailure e) {
+            return List.of(); // the command itself reports why
         }
-        throw new IllegalArgumentException(USAGE);
     }
 
-    private static String list(Connections connections) {
-        StringJoiner lines = new StringJoiner("\n").setEmptyValue("there are no satellites");
-        connections
-                .assignments()
-                .forEach((satellite, parent) ->
-                        lines.add(satellite + (parent == 0 ? " has no parent" : " parent " + parent)));
-        return lines.toString();
-    }
-
-    private Connections connections() {
-        Connections connections = component.service().connections();
-        if (connections == null) {
-            throw new IllegalStateException("This node is not a parent: its corosync.conf has no usable satellites"
-                    + " section. See the log for details.");
+    private String overview(CommandLine line) throws CommandFailure, InterruptedException {
+        OverviewText text = new OverviewText(await(service.overview()), Instant.now());
+        if (line.isJson()) {
+            return text.json();
         }
-        return connections;
+        return line.subcommand().equals("status") ? text.status() : text.list();
     }
 
-    private String queryOnLoop(Function<Connections, String> query) throws InterruptedException {
+    private String standby(boolean isJson) throws CommandFailure, InterruptedException {
+        Connections.StandbyCount count = await(service.standbyCount());
+        return isJson
+                ? new JsonObject()
+                        .with("ready", count.ready())
+                        .with("wanted", count.wanted())
+                        .text()
+                : "standing by for " + count.ready() + " of " + count.wanted() + " satellites";
+    }
+
+    private static int id(CommandLine line, String name, int index) throws CommandFailure {
+        return (int) line.parseNumber(name, line.operands().get(index), 1, MAX_NODE_ID);
+    }
+
+    private static String request(CompletableFuture<Void> queued) throws CommandFailure, InterruptedException {
+        return await(queued.thenApply(unused -> "request sent to the parents"));
+    }
+
+    private static <T> T await(CompletableFuture<T> result) throws CommandFailure, InterruptedException {
         try {
-            return CompletableFuture.supplyAsync(() -> query.apply(connections()), component.loop())
-                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException failure) {
-                throw failure;
-            }
-            throw new IllegalStateException("The command failed: " + e.getCause(), e);
+            throw new CommandFailure(
+                    e.getCause() instanceof CorosyncException failure
+                            ? String.valueOf(failure.getMessage())
+                            : "The command failed: " + e.getCause());
         } catch (TimeoutException e) {
-            throw new IllegalStateException("The node did not respond within " + TIMEOUT_SECONDS + " s.", e);
+            throw new CommandFailure("The node did not respond within " + TIMEOUT_SECONDS + " s.");
         }
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Standbys {
     /** The maximum number of handshakes that may be in progress at the same time. */
-    private static final int MAX_CONCURRENT_CONNECTS = 16;
+    static final int MAX_CONCURRENT_CONNECTS = 16;
 
     /** The number of polls to wait before reconnecting to a satellite whose connection ended. */
     private static final int BACKOFF_POLLS = 10;
@@ -30,7 +30,7 @@ final class Standbys {
         this.factory = factory;
     }
 
-    /** Connects to more of the wanted satellites, and closes the connections to all others. */
+    /** Connects to more of the wanted satellites, in iteration order, and closes the connections to all others. */
     void poll(Set<Satellite> wanted, Dialler dialler) {
         keepOnly(wanted);
         backoffPolls.replaceAll((id, polls) -> polls - 1);
@@ -61,6 +61,17 @@ final class Standbys {
     int ready() {
         return (int)
                 connections.values().stream().filter(Connection::isStandingBy).count();
+    }
+
+    /** Returns whether the connection to a satellite has completed its handshake. */
+    boolean isReady(int satellite) {
+        Connection connection = connections.get(satellite);
+        return connection != null && connection.isStandingBy();
+    }
+
+    /** Returns whether the connection to a satellite has recently failed. */
+    boolean isBackingOff(int satellite) {
+        return backoffPolls.containsKey(satellite);
     }
 
     /** Removes the connection to a satellite and passes its ownership to the caller. Returns null if there is none. */

@@ -1,6 +1,7 @@
 package carousel.service.satellite.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,5 +51,21 @@ class KeysPageTest {
         assertEquals(List.of(), changed.problems());
         assertNotEquals(parse(key, null).satellites(), changed.satellites());
         assertTrue(parse(key, "?").problems().toString().contains(key + " is \"?\", expected"));
+    }
+
+    static Stream<Map.Entry<String, String>> rebalancingRows() throws IOException {
+        return ManualPage.defaults("satellites.md", "### Automatic rebalancing").entrySet().stream();
+    }
+
+    @ParameterizedTest
+    @MethodSource("rebalancingRows")
+    void rebalancingHasTheDocumentedDefaultsAndStopsOnAnInvalidValue(Map.Entry<String, String> row) {
+        String key = "satellites." + row.getKey();
+        assertEquals(
+                SatelliteSettings.of(new TreeMap<>(), Set.of()),
+                SatelliteSettings.of(new TreeMap<>(Map.of(key, row.getValue())), Set.of()));
+        SatelliteSettings invalid = SatelliteSettings.of(new TreeMap<>(Map.of(key, "0")), Set.of());
+        assertTrue(invalid.problems().toString().contains(key + " is \"0\", expected"));
+        assertFalse(invalid.rebalance().isEnabled());
     }
 }

@@ -1,0 +1,49 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.satellite.SatelliteStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A message between parents that release 0.2.0 ignores. It must therefore never change the {@link Roster}. */
+sealed interface Notice {
+    /**
+     * The sender's part in rebalancing. It replaces the sender's previous report.
+     *
+     * @param isReady whether the sender has been available for long enough to take satellites
+     * @param departures how often the sender has recently seen each other parent leave
+     * @param pinned the satellites that an administrator has moved to the sender
+     */
+    record Report(boolean isEnabled, boolean isReady, Map<Integer, Integer> departures, Set<Integer> pinned)
+            implements Notice {
+        /** Returns whether the sender has started or stopped taking part since its previous report. */
+        boolean changesParticipation(@Nullable Report previous) {
+            return previous == null || previous.isEnabled != isEnabled || previous.isReady != isReady;
+        }
+    }
+
+    /** Asks the parents of these satellites to hand them to the sender, which has standby connections to them. */
+    record Take(List<Integer> satellites) implements Notice {}
+
+    /** Removes the pin of a satellite. */
+    record Unpin(int satellite) implements Notice {}
+
+    /** The results of the sender's connection attempts, by satellite. */
+    record Outcomes(Map<Integer, Outcome> bySatellite) implements Notice {}
+
+    /**
+     * The result of connecting to a satellite.
+     *
+     * @param state CONNECTED, UNREACHABLE or AUTHENTICATION_FAILED
+     */
+    record Outcome(
+            SatelliteStatus.State state,
+            String reason,
+            @Nullable Instant certificateExpiry) {
+        boolean isConnected() {
+            return state == SatelliteStatus.State.CONNECTED;
+        }
+    }
+}

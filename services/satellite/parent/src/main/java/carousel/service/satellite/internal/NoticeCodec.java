@@ -1,0 +1,159 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.satellite.SatelliteStatus.State;
+import carousel.satellite.link.PeerText;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes a {@link Notice}. The format is big endian: prefix (5 bytes), version (u8), type (u8), fields, padding.
+ *
+ * <p>Parents of release 0.2.0 log a warning for each message of an unknown kind. The prefix and the padding therefore
+ * make a notice a well-formed {@link RosterMessage} that has no effect: RESUME for node 0, which does not exist.
+ */
+final class NoticeCodec {
+    private static final byte[] PREFIX =
+            RosterMessage.of(RosterMessage.Kind.RESUME, 0, List.of()).bytes().array();
+    private static final int VERSION = 1;
+
+    private static final int REPORT = 0;
+    private static final int TAKE = 1;
+    private static final int UNPIN = 2;
+    private static final int OUTCOMES = 3;
+
+    /** A state is encoded as its index in this list. */
+    private static final List<State> STATES = List.of(State.CONNECTED, State.UNREACHABLE, State.AUTHENTICATION_FAILED);
+
+    private static final int MAX_ENTRIES = 65_535;
+
+    private NoticeCodec() {}
+
+    static boolean isNotice(ByteBuffer message) {
+        return message.remaining() > PREFIX.length
+                && message.slice(message.position(), PREFIX.length).equals(ByteBuffer.wrap(PREFIX));
+    }
+
+    static ByteBuffer encode(Notice notice) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.write(PREFIX);
+            out.writeByte(VERSION);
+            writeBody(out, notice);
+            out.write(new byte[Math.floorMod(PREFIX.length - out.size(), Integer.BYTES)]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return ByteBuffer.wrap(bytes.toByteArray());
+    }
+
+    private static void writeBody(DataOutputStream out, Notice notice) throws IOException {
+        if (notice instanceof Notice.Report report) {
+            out.writeByte(REPORT);
+            out.writeBoolean(report.isEnabled());
+            out.writeBoolean(report.isReady());
+            writeIds(out, report.departures().keySet());
+            for (int count : report.departures().values()) {
+                out.writeInt(count);
+            }
+            writeIds(out, report.pinned());
+        } else if (notice instanceof Notice.Take take) {
+            out.writeByte(TAKE);
+            writeIds(out, take.satellites());
+        } else if (notice instanceof Notice.Unpin unpin) {
+            out.writeByte(UNPIN);
+            out.writeInt(unpin.satellite());
+        } else if (notice instanceof Notice.Outcomes outcomes) {
+            out.writeByte(OUTCOMES);
+            writeIds(out, outcomes.bySatellite().keySet());
+            for (Notice.Outcome outcome : outcomes.bySatellite().values()) {
+                Instant expiry = outcome.certificateExpiry();
+                out.writeByte(STATES.indexOf(outcome.state()));
+                out.writeUTF(outcome.reason());
+                out.writeLong(expiry == null ? 0 : expiry.toEpochMilli());
+            }
+        }
+    }
+
+    private static void writeIds(DataOutputStream out, Collection<Integer> ids) throws IOException {
+        out.writeInt(ids.size());
+        for (int id : ids) {
+            out.writeInt(id);
+        }
+    }
+
+    /**
+     * Parses a message for which {@link #isNotice} is true. Ignores trailing bytes, so that later releases can add
+     * fields.
+     *
+     * @return null if the version or type is unknown
+     * @throws IllegalArgumentException if the message is malformed
+     */
+    static @Nullable Notice decode(ByteBuffer message) {
+        byte[] body = new byte[message.remaining() - PREFIX.length];
+        message.get(message.position() + PREFIX.length, body);
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(body))) {
+            if (in.readUnsignedByte() != VERSION) {
+                return null;
+            }
+            return switch (in.readUnsignedByte()) {
+                case REPORT -> readReport(in);
+                case TAKE -> new Notice.Take(readIds(in));
+                case UNPIN -> new Notice.Unpin(in.readInt());
+                case OUTCOMES -> readOutcomes(in);
+                default -> null;
+            };
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the notice is truncated or contains invalid text", e);
+        }
+    }
+
+    private static Notice readReport(DataInputStream in) throws IOException {
+        boolean isEnabled = in.readBoolean();
+        boolean isReady = in.readBoolean();
+        Map<Integer, Integer> departures = new TreeMap<>();
+        for (int parent : readIds(in)) {
+            departures.put(parent, in.readInt());
+        }
+        return new Notice.Report(isEnabled, isReady, departures, new TreeSet<>(readIds(in)));
+    }
+
+    private static Notice readOutcomes(DataInputStream in) throws IOException {
+        Map<Integer, Notice.Outcome> outcomes = new TreeMap<>();
+        for (int satellite : readIds(in)) {
+            int state = in.readUnsignedByte();
+            if (state >= STATES.size()) {
+                throw new IllegalArgumentException("unknown satellite state " + state);
+            }
+            String reason = PeerText.printable(in.readUTF());
+            long expiryMillis = in.readLong();
+            Instant expiry = expiryMillis > 0 ? Instant.ofEpochMilli(expiryMillis) : null;
+            outcomes.put(satellite, new Notice.Outcome(STATES.get(state), reason, expiry));
+        }
+        return new Notice.Outcomes(outcomes);
+    }
+
+    private static List<Integer> readIds(DataInputStream in) throws IOException {
+        int count = in.readInt();
+        if (count < 0 || count > MAX_ENTRIES) {
+            throw new IllegalArgumentException("a list has " + count + " entries, expected at most " + MAX_ENTRIES);
+        }
+        List<Integer> ids = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            ids.add(in.readInt());
+        }
+        return ids;
+    }
+}

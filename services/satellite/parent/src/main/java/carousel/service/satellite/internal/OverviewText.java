@@ -1,0 +1,112 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteStatus;
+import carousel.text.Json.JsonObject;
+import java.time.Instant;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+
+/** Formats the output of {@link SatellitesCommand}. */
+record OverviewText(SatelliteOverview overview, Instant now) {
+    String list() {
+        StringJoiner lines = new StringJoiner("\n").setEmptyValue("there are no satellites");
+        for (SatelliteStatus satellite : overview.satellites()) {
+            String parent = satellite.parentId() == 0
+                    ? " has no parent: " + satellite.reason()
+                    : " parent " + Integer.toUnsignedString(satellite.parentId());
+            Instant expiry = satellite.certificateExpiry();
+            String warning = expiry != null && isNear(expiry) ? "; its certificate " + describe(expiry) : "";
+            lines.add(name(satellite) + parent + warning);
+        }
+        return lines.toString();
+    }
+
+    String status() {
+        StringJoiner lines = new StringJoiner("\n");
+        List<SatelliteStatus> satellites = overview.satellites();
+        long connected = satellites.stream()
+                .filter(satellite -> satellite.parentId() != 0)
+                .count();
+        lines.add("Satellites: " + connected + " of " + satellites.size() + " connected");
+        for (SatelliteOverview.Parent parent : overview.parents()) {
+            String pinned = satellites.stream()
+                    .filter(satellite -> satellite.pinnedParentId() == parent.nodeId())
+                    .map(satellite -> Integer.toString(satellite.nodeId()))
+                    .collect(Collectors.joining(" "));
+            lines.add("Parent " + Integer.toUnsignedString(parent.nodeId()) + ": " + parent.satelliteCount()
+                    + " connected" + (parent.draining() ? ", drained" : "")
+                    + (pinned.isEmpty() ? "" : ", pinned: " + pinned));
+        }
+        String reason = overview.rebalancing().reason();
+        lines.add("Rebalancing: " + overview.rebalancing().state().label()
+                + (reason.isEmpty() ? "" : " (" + reason + ")"));
+        for (SatelliteOverview.Certificate certificate : overview.certificates()) {
+            lines.add((isNear(certificate.expiry()) ? "Warning: the certificate " : "Certificate: ")
+                    + certificate.description() + " " + describe(certificate.expiry()));
+        }
+        for (SatelliteStatus satellite : satellites) {
+            Instant expiry = satellite.certificateExpiry();
+            if (expiry != null && isNear(expiry)) {
+                lines.add("Warning: the certificate of satellite " + name(satellite) + " " + describe(expiry));
+            }
+        }
+        return lines.toString();
+    }
+
+    private static String name(SatelliteStatus satellite) {
+        return satellite.nodeId() + " (" + satellite.name() + ")";
+    }
+
+    private boolean isNear(Instant expiry) {
+        return now.plus(SatelliteOverview.CERTIFICATE_WARNING_PERIOD).isAfter(expiry);
+    }
+
+    private String describe(Instant expiry) {
+        return (now.isAfter(expiry) ? "expired at " : "expires at ") + expiry;
+    }
+
+    String json() {
+        List<JsonObject> parents = overview.parents().stream()
+                .map(parent -> new JsonObject()
+                        .withNode("nodeid", parent.nodeId())
+                        .with("satellites", parent.satelliteCount())
+                        .with("draining", parent.draining()))
+                .toList();
+        List<JsonObject> certificates = overview.certificates().stream()
+                .map(certificate -> new JsonObject()
+                        .with("description", certificate.description())
+                        .with("expiry", certificate.expiry().toString()))
+                .toList();
+        JsonObject rebalancing = new JsonObject()
+                .with("state", overview.rebalancing().state().label())
+                .with("reason", overview.rebalancing().reason())
+                .with("moves", overview.rebalancing().moves());
+        return new JsonObject()
+                .with(
+                        "satellites",
+                        overview.satellites().stream().map(OverviewText::toJson).toList())
+                .with("parents", parents)
+                .with("rebalancing", rebalancing)
+                .with("certificates", certificates)
+                .text();
+    }
+
+    private static JsonObject toJson(SatelliteStatus satellite) {
+        JsonObject json = new JsonObject()
+                .withNode("nodeid", satellite.nodeId())
+                .with("name", satellite.name())
+                .with("address", satellite.address())
+                .withNode("parent", satellite.parentId())
+                .with("state", satellite.state().label());
+        if (satellite.parentId() == 0) {
+            json.with("reason", satellite.reason());
+        }
+        if (satellite.pinnedParentId() != 0) {
+            json.withNode("pinned_parent", satellite.pinnedParentId());
+        }
+        Instant expiry = satellite.certificateExpiry();
+        return expiry == null ? json : json.with("certificate_expiry", expiry.toString());
+    }
+}

@@ -1,0 +1,131 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteStatus;
+import carousel.api.satellite.SatelliteStatus.State;
+import carousel.satellite.link.PeerText;
+import carousel.service.satellite.internal.Notice.Outcome;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the satellites with their state. Only the parent that connects to a satellite learns why that fails and when
+ * the certificate expires, so the parents exchange these outcomes. Use it on the event loop only.
+ */
+final class SatelliteList {
+    /** Limits the size of the one notice per second, to about 20 KiB with typical reasons. */
+    private static final int MAX_OUTCOMES_PER_NOTICE = 200;
+
+    private final Roster roster;
+    private final Map<Integer, Outcome> outcomes = new HashMap<>();
+    /** The satellites whose outcome all present parents have received. */
+    private final Set<Integer> shared = new HashSet<>();
+
+    private final Map<Integer, Outcome> unsent = new LinkedHashMap<>();
+
+    SatelliteList(Roster roster) {
+        this.roster = roster;
+    }
+
+    /** Records that a satellite is connected to this parent. */
+    void connected(int satellite, @Nullable Instant certificateExpiry) {
+        if (certificateExpiry == null) {
+            unsent.remove(satellite);
+        } else {
+            unsent.put(satellite, new Outcome(State.CONNECTED, "", certificateExpiry));
+        }
+    }
+
+    /** Records a failure of this parent. A repeated failure causes no traffic. */
+    void failed(int satellite, boolean isAuthentication, String reason) {
+        Outcome before = unsent.getOrDefault(satellite, outcomes.get(satellite));
+        Outcome outcome = new Outcome(
+                isAuthentication ? State.AUTHENTICATION_FAILED : State.UNREACHABLE,
+                PeerText.printable(reason),
+                before == null ? null : before.certificateExpiry());
+        if (!shared.contains(satellite) || !outcome.equals(before)) {
+            unsent.put(satellite, outcome);
+        }
+    }
+
+    /** Sends the oldest outcomes that the other parents do not have yet. */
+    void flush(Consumer<Notice> parents) {
+        Map<Integer, Outcome> batch = new TreeMap<>();
+        unsent.entrySet().stream()
+                .limit(MAX_OUTCOMES_PER_NOTICE)
+                .forEach(entry -> batch.put(entry.getKey(), entry.getValue()));
+        if (!batch.isEmpty()) {
+            unsent.keySet().removeAll(batch.keySet());
+            parents.accept(new Notice.Outcomes(batch));
+        }
+    }
+
+    void received(int sender, Notice.Outcomes notice) {
+        notice.bySatellite().forEach((satellite, outcome) -> {
+            boolean isCurrent = roster.holder(satellite) == (outcome.isConnected() ? sender : 0);
+            if (isCurrent && roster.satellite(satellite) != null) {
+                outcomes.put(satellite, outcome);
+                shared.add(satellite);
+            }
+        });
+    }
+
+    void received(RosterMessage message) {
+        if (message.kind() == RosterMessage.Kind.HELD) {
+            message.satellites().forEach(outcomes::remove);
+        } else if (message.kind() == RosterMessage.Kind.STATE) {
+            shared.clear(); // the sender is new, or has reloaded its configuration
+            outcomes.entrySet()
+                    .removeIf(entry -> roster.satellite(entry.getKey()) == null
+                            || (roster.holder(entry.getKey()) != 0
+                                    && !entry.getValue().isConnected()));
+        }
+    }
+
+    /** Returns all configured satellites. {@code pins} has the parent of each pinned satellite. */
+    List<SatelliteStatus> satellites(Map<Integer, Integer> pins) {
+        return roster.satellites().values().stream()
+                .map(satellite -> status(satellite, pins.getOrDefault(satellite.nodeId(), 0)))
+                .toList();
+    }
+
+    private SatelliteStatus status(Satellite satellite, int pin) {
+        int id = satellite.nodeId();
+        Outcome outcome = outcomes.get(id);
+        State state = State.CONNECTING;
+        String reason;
+        if (roster.holder(id) != 0) {
+            state = State.CONNECTED;
+            reason = "";
+        } else if (outcome != null && !outcome.isConnected()) {
+            state = outcome.state();
+            reason = outcome.reason();
+        } else if (roster.requestedParent(id) != 0) {
+            state = State.MOVING;
+            reason = "it is moving to node " + Integer.toUnsignedString(roster.requestedParent(id));
+        } else if (roster.connector(id) != 0) {
+            reason = "node " + Integer.toUnsignedString(roster.connector(id)) + " is trying to connect";
+        } else {
+            reason = "the parents are exchanging their state";
+        }
+        Instant expiry = outcome == null ? null : outcome.certificateExpiry();
+        return new SatelliteStatus(
+                id, satellite.name(), satellite.hostAndPort(), roster.holder(id), state, reason, pin, expiry);
+    }
+
+    List<SatelliteOverview.Parent> parents() {
+        Map<Integer, Integer> counts = new HashMap<>();
+        roster.holders().values().forEach(parent -> counts.merge(parent, 1, Integer::sum));
+        return roster.parents().stream()
+                .map(id -> new SatelliteOverview.Parent(id, counts.getOrDefault(id, 0), roster.isDraining(id)))
+                .toList();
+    }
+}

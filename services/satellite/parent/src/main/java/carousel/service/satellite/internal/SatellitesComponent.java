@@ -1,0 +1,95 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.Satellites;
+import carousel.service.satellite.internal.RosterMessage.Kind;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+
+/** Provides the service {@link Satellites} by passing each call to the event loop. */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Satellites.class)
+public final class SatellitesComponent implements Satellites {
+    private final ParentComponent parent;
+
+    @Activate
+    public SatellitesComponent(@Reference ParentComponent parent) {
+        this.parent = parent;
+    }
+
+    @Override
+    public CompletableFuture<SatelliteOverview> overview() {
+        return query(Connections::overview);
+    }
+
+    CompletableFuture<Connections.StandbyCount> standbyCount() {
+        return query(Connections::standbyCount);
+    }
+
+    @Override
+    public CompletableFuture<Void> move(int satelliteId, int parentId) {
+        return submit(RosterMessage.of(Kind.MOVE, parentId, List.of(satelliteId)));
+    }
+
+    @Override
+    public CompletableFuture<Void> unpin(int satelliteId) {
+        return run(connections -> connections.unpin(satelliteId));
+    }
+
+    @Override
+    public CompletableFuture<Void> drain(int parentId) {
+        return submit(RosterMessage.of(Kind.DRAIN, parentId, List.of()));
+    }
+
+    @Override
+    public CompletableFuture<Void> resume(int parentId) {
+        return submit(RosterMessage.of(Kind.RESUME, parentId, List.of()));
+    }
+
+    @Override
+    public CompletableFuture<Void> spread() {
+        return submit(RosterMessage.of(Kind.SPREAD, 0, List.of()));
+    }
+
+    private CompletableFuture<Void> submit(RosterMessage request) {
+        return run(connections -> connections.submit(request));
+    }
+
+    private CompletableFuture<Void> run(Consumer<Connections> action) {
+        return query(connections -> {
+                    action.accept(connections);
+                    return true;
+                })
+                .thenRun(() -> {});
+    }
+
+    private <T> CompletableFuture<T> query(Function<Connections, T> query) {
+        try {
+            // The second stage keeps the caller's callbacks off the event loop.
+            return CompletableFuture.supplyAsync(() -> query.apply(connections()), parent.loop())
+                    .whenCompleteAsync((result, failure) -> {});
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(
+                    new CorosyncException(CorosyncStatus.TRY_AGAIN, "The node is stopping."));
+        }
+    }
+
+    private Connections connections() {
+        Connections connections = parent.service().connections();
+        if (connections == null) {
+            throw new CorosyncException(
+                    CorosyncStatus.NOT_EXIST,
+                    "This node is not a parent: its corosync.conf has no usable satellites section. See the log for"
+                            + " details.");
+        }
+        return connections;
+    }
+}

@@ -1,0 +1,59 @@
+package carousel.service.satellite.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.satellite.SatelliteStatus.State;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class NoticeCodecTest {
+    private static final List<Notice> NOTICES = List.of(
+            new Notice.Report(true, false, Map.of(2, 1, -3, 4), Set.of(1001, 1002)),
+            new Notice.Take(List.of(1003, 1001)),
+            new Notice.Unpin(1001),
+            new Notice.Outcomes(Map.of(
+                    1001, new Notice.Outcome(State.CONNECTED, "", Instant.ofEpochSecond(2_000_000_000)),
+                    1002, new Notice.Outcome(State.UNREACHABLE, "Connexion refusée", null))));
+
+    @Test
+    void decodesWhatItEncodes() {
+        for (Notice notice : NOTICES) {
+            assertTrue(NoticeCodec.isNotice(NoticeCodec.encode(notice)));
+            assertEquals(notice, NoticeCodec.decode(NoticeCodec.encode(notice)));
+        }
+    }
+
+    @Test
+    void parentsOfEarlierReleasesReadAMessageWithoutEffect() {
+        for (Notice notice : NOTICES) {
+            RosterMessage message = RosterMessage.read(NoticeCodec.encode(notice));
+            assertEquals(RosterMessage.Kind.RESUME, message.kind());
+            assertEquals(0, message.argument());
+        }
+    }
+
+    @Test
+    void ignoresALaterVersion() {
+        assertNull(NoticeCodec.decode(NoticeCodec.encode(NOTICES.get(0)).put(5, (byte) 2)));
+    }
+
+    @Test
+    void rejectsTruncatedNoticesAndOversizedLists() {
+        for (Notice notice : NOTICES) {
+            ByteBuffer bytes = NoticeCodec.encode(notice);
+            for (int length = 6; length <= bytes.limit() - Integer.BYTES; length++) {
+                ByteBuffer truncated = bytes.slice(0, length);
+                assertThrows(IllegalArgumentException.class, () -> NoticeCodec.decode(truncated));
+            }
+        }
+        ByteBuffer oversized = NoticeCodec.encode(NOTICES.get(1)).putInt(7, Integer.MAX_VALUE);
+        assertThrows(IllegalArgumentException.class, () -> NoticeCodec.decode(oversized));
+    }
+}

@@ -1,0 +1,71 @@
+package carousel.service.satellite.internal;
+
+import static carousel.service.satellite.internal.TestRosters.FIRST;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Checks when node 1, which has all four satellites, hands them over. The simulator tests complete moves. */
+class RebalancerTest implements Rebalancer.Owner {
+    private static final Notice.Report READY = new Notice.Report(true, true, Map.of(), Set.of());
+
+    private final Roster roster = TestRosters.of(3, 4);
+    private final List<Integer> released = new ArrayList<>();
+    private final Standbys standbys = new Standbys(satellite -> {
+        throw new AssertionError("the busiest parent takes no satellite");
+    });
+    private final Rebalancer rebalancer = new Rebalancer(1, roster, standbys, RebalanceSettings.DEFAULT, this);
+
+    @Override
+    public void send(Notice notice) {
+        rebalancer.received(1, notice);
+    }
+
+    @Override
+    public boolean release(int satellite, int next) {
+        return released.add(satellite);
+    }
+
+    private void requestAll(boolean isQuorate) {
+        roster.satellites().keySet().forEach(id -> roster.held(1, id));
+        rebalancer.received(2, READY);
+        for (int second = 0; second < 5; second++) {
+            rebalancer.poll(isQuorate);
+        }
+        rebalancer.received(2, new Notice.Take(List.copyOf(roster.satellites().keySet())));
+    }
+
+    @Test
+    void releasesOnlyAFairShareEvenIfAskedTwice() {
+        rebalancer.received(3, READY);
+        requestAll(true);
+        requestAll(true);
+        assertEquals(List.of(FIRST, FIRST + 1), released);
+    }
+
+    @Test
+    void pausesWhileAParentRunsAnEarlierRelease() {
+        requestAll(true);
+        assertEquals(List.of(), released);
+        assertEquals(
+                "node 3 is starting or runs release 0.2.0", rebalancer.status().reason());
+    }
+
+    @Test
+    void pausesWithoutQuorum() {
+        rebalancer.received(3, READY);
+        requestAll(false);
+        assertEquals(List.of(), released);
+    }
+
+    @Test
+    void isOffIfAnyParentTurnsItOff() {
+        rebalancer.received(3, new Notice.Report(false, true, Map.of(), Set.of()));
+        requestAll(true);
+        assertEquals(List.of(), released);
+    }
+}

@@ -1,0 +1,100 @@
+package carousel.service.satellite.internal;
+
+import static carousel.service.satellite.internal.TestRosters.FIRST;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.cmap.CmapValue;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteOverview.Rebalancing;
+import carousel.api.satellite.SatelliteStatus.State;
+import carousel.itest.doubles.FakeIcmap;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Follows the outcomes of connection attempts into the list, the command's output and cmap. */
+class SatelliteListTest {
+    private static final Instant EXPIRY = Instant.parse("2031-03-01T09:00:00Z");
+
+    private final Roster roster = TestRosters.of(2, 1000);
+    private final SatelliteList list = new SatelliteList(roster);
+    private int notices;
+
+    private SatelliteOverview poll() {
+        list.flush(notice -> {
+            notices++;
+            list.received(1, (Notice.Outcomes) notice);
+        });
+        return new SatelliteOverview(
+                list.satellites(Map.of()), list.parents(), new Rebalancing(Rebalancing.State.ON, "", 0), List.of());
+    }
+
+    private SatelliteOverview connect() {
+        roster.held(1, FIRST);
+        list.connected(FIRST, EXPIRY);
+        return poll();
+    }
+
+    @Test
+    void repeatedFailuresCauseNoTraffic() {
+        for (int second = 0; second < 20; second++) {
+            roster.satellites().keySet().forEach(id -> list.failed(id, false, "refused"));
+            poll();
+        }
+        assertEquals(5, notices);
+        assertTrue(poll().satellites().stream().allMatch(satellite -> satellite.state() == State.UNREACHABLE));
+    }
+
+    @Test
+    void warnsBeforeACertificateExpiresAndAfterTheSatelliteIsRejected() {
+        SatelliteOverview connected = connect();
+        assertFalse(new OverviewText(connected, EXPIRY.minus(Duration.ofDays(31)))
+                .status()
+                .contains("Warning"));
+        assertTrue(new OverviewText(connected, EXPIRY.minus(Duration.ofDays(29)))
+                .status()
+                .contains("Warning"));
+        roster.released(1, FIRST, 0);
+        list.failed(FIRST, true, "not\nvalid");
+        assertEquals(
+                "1001 (s1001) has no parent: not?valid; its certificate expired at 2031-03-01T09:00:00Z",
+                new OverviewText(poll(), EXPIRY.plusSeconds(1))
+                        .list()
+                        .lines()
+                        .findFirst()
+                        .orElseThrow());
+    }
+
+    @Test
+    void ignoresALateFailureOfAnotherParent() {
+        connect();
+        list.received(2, new Notice.Outcomes(Map.of(FIRST, new Notice.Outcome(State.UNREACHABLE, "late", null))));
+        assertEquals(EXPIRY, poll().satellites().get(0).certificateExpiry());
+    }
+
+    @Test
+    void keepsCmapUpToDate() {
+        SatelliteKeys keys = new SatelliteKeys();
+        FakeIcmap map = new FakeIcmap();
+        list.failed(FIRST, false, "refused");
+        keys.publish(map, poll());
+        assertEquals(CmapValue.of("refused"), map.get("runtime.satellites.1001.reason"));
+
+        roster.configure(roster.satellites().headMap(FIRST + 999));
+        keys.publish(map, connect());
+        assertNull(map.get("runtime.satellites.1001.reason"));
+        assertEquals(CmapValue.unsigned32(1), map.get("runtime.satellites.1001.parent"));
+        assertEquals(Map.of(), map.entries("runtime.satellites.2000."));
+
+        FakeIcmap replacement = new FakeIcmap();
+        keys.publish(replacement, poll());
+        assertEquals(map.keys, replacement.keys);
+        keys.close();
+        assertEquals(Map.of(), replacement.keys);
+    }
+}

@@ -1,0 +1,25 @@
+package carousel.service.satellite.internal;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Builds rosters for tests. */
+final class TestRosters {
+    static final int FIRST = 1001;
+
+    private TestRosters() {}
+
+    /** Returns a complete roster with parents from 1, in which no satellite is connected. */
+    static Roster of(int parents, int satellites) {
+        TreeMap<Integer, Satellite> all = new TreeMap<>();
+        for (int id = FIRST; id < FIRST + satellites; id++) {
+            all.put(id, new Satellite(id, "s" + id, InetSocketAddress.createUnresolved("host", id), List.of()));
+        }
+        Roster roster = new Roster(all);
+        roster.parents(IntStream.rangeClosed(1, parents).boxed().toList(), true);
+        roster.parents().forEach(parent -> roster.state(parent, false, List.of()));
+        return roster;
+    }
+}
