@@ -145,6 +145,7 @@ final class ParentMember implements HostedServices, ServiceContext {
     public void synchronised() {
         synchronised = true;
         services.forEach(ClusterService::synchronised);
+        loop.execute(() -> parent.quorumChanged(quorum()));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package carousel.itest.simulator;
 
 import carousel.api.cpg.CpgSession;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.itest.simulator.check.NodeLog;
 import carousel.itest.simulator.check.Violation;
 import carousel.service.satellite.internal.AssembledParent;
@@ -13,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -34,6 +38,12 @@ public final class SimulatedSatellites {
     /** Long enough for every parent to retry failed connections, and to detect connections that failed silently. */
     private static final int MAX_RECONNECT_MILLIS = 60_000;
 
+    /** Rebalancing counts as finished after this time without a move. */
+    private static final int QUIET_MILLIS = 6000;
+
+    /** Longer than the longest backoff of rebalancing, with the delay of 1 s that the simulation uses. */
+    private static final int MAX_REBALANCE_MILLIS = 180_000;
+
     private final Simulation simulation;
     private final VirtualTime time;
     private final Random random;
@@ -45,6 +55,7 @@ public final class SimulatedSatellites {
     private final int count;
     private boolean faulty = true;
     private long messages;
+    private BiPredicate<Integer, Integer> isBlocked = (parent, satellite) -> false;
 
     /** The effects of the services' messages, by the ring message to which they are attached. */
     final Map<CarrierMessage, List<Consumer<ParentMember>>> effects = new HashMap<>();
@@ -57,12 +68,13 @@ public final class SimulatedSatellites {
         configuration.put("satellites.s.nodeid", Integer.toString(FIRST_ID));
         configuration.put("satellites.s.address", "10.1.0.1");
         configuration.put("satellites.s.count", Integer.toString(count));
+        configuration.put("satellites.rebalance_delay", "1"); // so that moves overlap with the faults
         startAll();
         scheduleFault();
         scheduleMessage();
     }
 
-    private void startAll() {
+    void startAll() {
         for (int id = FIRST_ID; id < FIRST_ID + count; id++) {
             if (!satellites.containsKey(id)) {
                 satellites.put(id, new SimulatedSatellite(id, new SimulatedLoop(time), this));
@@ -103,7 +115,7 @@ public final class SimulatedSatellites {
         }
     }
 
-    private void kill(SimulatedSatellite satellite) {
+    void kill(SimulatedSatellite satellite) {
         satellites.remove(satellite.id);
         satellite.loop.kill();
         connections.stream()
@@ -164,6 +176,33 @@ public final class SimulatedSatellites {
         member.session.offer(ByteBuffer.allocate(Long.BYTES).putLong(0, ++messages));
     }
 
+    // ---- for scripted tests
+
+    /** Sets a configuration key for the nodes that start from now on. */
+    void configure(String key, String value) {
+        configuration.put(key, value);
+    }
+
+    /** Refuses new connections for the matching pairs of parent id and satellite id. */
+    void block(BiPredicate<Integer, Integer> pairs) {
+        isBlocked = pairs;
+    }
+
+    SimulatedSatellite satellite(int id) {
+        return Objects.requireNonNull(satellites.get(id));
+    }
+
+    AssembledParent parent(int nodeId) {
+        return Objects.requireNonNull(parents.get(nodeId)).parent;
+    }
+
+    /** Returns the number of automatic moves that the running parents have made. */
+    long automaticMoves() {
+        return parents.values().stream()
+                .mapToLong(member -> member.parent.overview().rebalancing().moves())
+                .sum();
+    }
+
     // ---- for nodes and satellites
 
     HostedServices started(SimulatedNode node, SimulatedLoop loop, NodeLog log) {
@@ -184,7 +223,7 @@ public final class SimulatedSatellites {
     void connect(ParentMember from, int id, AssembledParent.ConnectListener answer) {
         from.loop.at(time.nowNanos() + 1 + random.nextInt(2_000_000), () -> {
             SimulatedSatellite to = satellites.get(id);
-            if (to == null) {
+            if (to == null || isBlocked.test(from.nodeId(), id)) {
                 answer.failed("connection refused");
                 return;
             }
@@ -224,9 +263,44 @@ public final class SimulatedSatellites {
                 "L-4: each satellite has a parent, and all parents agree on it",
                 MAX_RECONNECT_MILLIS,
                 () -> time.nowNanos() > noticedNanos && isComplete());
+        awaitBalance();
         parents.values().forEach(member -> sendWhenPossible(member.session));
         satellites.values().forEach(satellite -> satellite.sendWhenPossible(++messages));
         simulation.runUntil("L-4: all members have received all messages", MAX_RECONNECT_MILLIS, this::isUpToDate);
+    }
+
+    private void awaitBalance() {
+        long deadlineMillis = simulation.nowMillis() + MAX_REBALANCE_MILLIS;
+        long movesBefore;
+        do {
+            if (simulation.nowMillis() > deadlineMillis) {
+                List<SatelliteOverview> states = parents.values().stream()
+                        .map(member -> member.parent.overview())
+                        .toList();
+                throw new Violation(simulation.describe("L-5: rebalancing does not end with an even load: " + states));
+            }
+            movesBefore = automaticMoves();
+            simulation.runMillis(QUIET_MILLIS);
+        } while (automaticMoves() != movesBefore
+                || !isComplete()
+                || !parents.values().stream().allMatch(this::hasItsShare));
+    }
+
+    private boolean hasItsShare(ParentMember member) {
+        SatelliteOverview overview = member.parent.overview();
+        if (overview.rebalancing().state() == Rebalancing.State.OFF
+                || !parents.keySet().stream().allMatch(id -> simulation.node(id).isQuorate())) {
+            return true;
+        }
+        Map<Integer, Integer> load = new HashMap<>();
+        overview.parents().forEach(parent -> load.put(parent.nodeId(), parent.satelliteCount()));
+        int share = (count + load.size() - 1) / load.size();
+        int ownLoad = load.getOrDefault(member.nodeId(), 0);
+        return overview.rebalancing().state() == Rebalancing.State.ON
+                && overview.satellites().stream()
+                        .allMatch(satellite -> satellite.pinnedParentId() != 0
+                                ? satellite.pinnedParentId() == satellite.parentId()
+                                : load.getOrDefault(satellite.parentId(), 0) - ownLoad <= 2 + share / 10);
     }
 
     private boolean isComplete() {
