@@ -97,3 +97,37 @@ tests:
           - exp_labels: {severity: critical, instance: b, address: web, reason: no_backend}
             exp_annotations:
               summary: "No backend is available for web"
+  - interval: 10s
+    input_series:
+      - series: 'carousel_satellite_parent{instance="a",satellite="1001",name="edge"}'
+        values: "0x65"
+      - series: 'carousel_satellite_parent{instance="b",satellite="1001",name="edge"}'
+        values: "2x17 0x47"
+      # Both certificates expire 30 days and 5 minutes after the start.
+      - series: 'carousel_satellite_certificate_expiry_seconds{instance="a",satellite="1001",name="edge"}'
+        values: "2592300x65"
+      - series: 'carousel_parent_certificate_expiry_seconds{instance="a",certificate="ca"}'
+        values: "2592300x65"
+    alert_rule_test:
+      - {eval_time: 4m, alertname: SatelliteWithoutParent}
+      - {eval_time: 4m, alertname: SatelliteCertificateExpiring}
+      - {eval_time: 4m, alertname: ParentCertificateExpiring}
+      - eval_time: 6m
+        alertname: SatelliteWithoutParent
+        exp_alerts:
+          - exp_labels: {severity: warning, satellite: "1001", name: edge}
+            exp_annotations:
+              summary: "Satellite 1001 (edge) has no parent"
+              description: "Run carousel satellites on a parent to see the reason."
+      - eval_time: 6m
+        alertname: SatelliteCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, satellite: "1001", name: edge}
+            exp_annotations:
+              summary: "The certificate of satellite edge has less than 30 days left"
+      - eval_time: 6m
+        alertname: ParentCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, certificate: ca}
+            exp_annotations:
+              summary: "a: the certificate ca has less than 30 days left"

@@ -73,6 +73,26 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.application }} restarted {{ $value | humanize }} times in ten minutes"
+  - name: satellites
+    rules:
+      # Every parent reports all satellites, so the first two rules merge the instances.
+      - alert: SatelliteWithoutParent
+        expr: max without (instance) (carousel_satellite_parent) == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Satellite {{ $labels.satellite }} ({{ $labels.name }}) has no parent"
+          description: "Run carousel satellites on a parent to see the reason."
+      - alert: SatelliteCertificateExpiring
+        expr: max without (instance) (carousel_satellite_certificate_expiry_seconds) - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of satellite {{ $labels.name }} has less than 30 days left"
+      - alert: ParentCertificateExpiring
+        expr: carousel_parent_certificate_expiry_seconds - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: the certificate {{ $labels.certificate }} has less than 30 days left"
   - name: load-balancing
     rules:
       - alert: BackendDown

@@ -4,6 +4,8 @@ import carousel.api.cmap.Cmap;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.Satellites;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -34,6 +36,9 @@ public final class MetricsComponent {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Votequorum votequorum;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Satellites satellites;
+
     private final List<HttpExporter> exporters;
     private final @Nullable StatisticsBeans beans;
 
@@ -43,7 +48,8 @@ public final class MetricsComponent {
             BundleContext bundle, Map<String, Object> properties, @Reference Cmap cmap, @Reference Node node) {
         MetricsSettings settings =
                 MetricsSettings.of(properties, problem -> LOG.error("etc/carousel.metrics.cfg: {}.", problem));
-        List<MultiCollector> collectors = collectors(node, cmap, () -> quorum, () -> votequorum);
+        List<MultiCollector> collectors =
+                collectors(node, cmap, () -> quorum, () -> votequorum, this::satelliteOverview);
         exporters = HttpExporter.startAll(collectors, new ReadinessCheck(node, () -> quorum), settings);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
@@ -51,12 +57,22 @@ public final class MetricsComponent {
                 : null;
     }
 
+    private @Nullable SatelliteOverview satelliteOverview() {
+        Satellites present = satellites;
+        return present == null ? null : NodeQueries.await(present.overview(), "satellites");
+    }
+
     static List<MultiCollector> collectors(
-            Node node, Cmap cmap, Supplier<@Nullable Quorum> quorum, Supplier<@Nullable Votequorum> votequorum) {
+            Node node,
+            Cmap cmap,
+            Supplier<@Nullable Quorum> quorum,
+            Supplier<@Nullable Votequorum> votequorum,
+            Supplier<@Nullable SatelliteOverview> satellites) {
         return List.of(
                 new MapCollector(cmap),
                 new DiagnosisCollector(node),
                 new QuorumCollector(quorum, votequorum),
+                new SatelliteCollector(satellites),
                 new HaClusterCollector(cmap, quorum, votequorum));
     }
 

@@ -87,6 +87,7 @@ class MonitoringFilesTest {
         FixedQuorum quorum = new FixedQuorum(new VotequorumInfo(
                 new NodeVotes(1, NodeVotes.State.MEMBER, 1, 1, NodeVotes.DeviceFlags.NONE), 1, 1, 1, Set.of(), 0, ""));
         InMemoryCmap cmap = new InMemoryCmap().with("runtime.members.1.ip", CmapValue.of("r(0) ip(192.0.2.1)"));
-        return MetricsComponent.collectors(FixedNode.withLossyLink(), cmap, () -> quorum, () -> quorum);
+        return MetricsComponent.collectors(
+                FixedNode.withLossyLink(), cmap, () -> quorum, () -> quorum, () -> SatelliteCollectorTest.OVERVIEW);
     }
 }
