@@ -3,21 +3,22 @@
 
 help_dist() {
     cat << 'END'
-./carousel dist NAME [--deb]
+./carousel dist NAME [--deb] [--rpm]
 Builds the distribution NAME (minimal, standard, full, satellite, or your own). Prints the paths of its directory,
 archive, executable jar and SBOM (CycloneDX). The first three need only Java 17 or newer to run.
---deb also builds a Debian package, which makes corosync.service run a Carousel node. It needs no Debian tools.
+--deb and --rpm also build a Debian package and an RPM, which make corosync.service run a Carousel node. Building
+them needs neither dpkg nor rpm.
 The build is reproducible. If a requirement cannot be resolved, the error names it and lists the alternatives.
 Exit status: 0 success, 1 the build failed, 2 usage error or unknown distribution.
 END
 }
 
 dist() {
-    package=
+    formats=
     for argument in "$@"; do
         shift
         case $argument in
-            --deb) package=yes ;;
+            --deb | --rpm) formats="$formats ${argument#--}" ;;
             -*) misuse "unknown option \"$argument\" for dist" ;;
             *) set -- "$@" "$argument" ;;
         esac
@@ -33,15 +34,17 @@ dist() {
     "$JAVA" -XX:TieredStopAtLevel=1 -Dslf4j.internal.verbosity=ERROR -cp "$classes" \
         carousel.distributor.SbomCommand "$distribution" "$distributions/$1/target/origins" "$1" "$own_version" "$time" "$output.cdx.json" ||
         exit 1
-    if [ -n "$package" ]; then
-        "$JAVA" -XX:TieredStopAtLevel=1 -cp "$classes" \
-            carousel.distributor.DebianPackageCommand "$distribution" "$distributions/debian" "$1" "$own_version" "$time" "$output.deb" || exit 1
-    fi
+    for format in $formats; do
+        "$JAVA" -XX:TieredStopAtLevel=1 -Dslf4j.internal.verbosity=ERROR -cp "$classes" \
+            carousel.distributor.PackageCommand "$distribution" "$distributions" "$1" "$own_version" "$time" "$output.$format" || exit 1
+    done
     echo "$distribution"
     echo "$output.tar.gz"
     echo "$output.jar"
     echo "$output.cdx.json"
-    [ -z "$package" ] || echo "$output.deb"
+    for format in $formats; do
+        echo "$output.$format"
+    done
 }
 
 help_new_distribution() {

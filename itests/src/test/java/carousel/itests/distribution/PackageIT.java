@@ -84,24 +84,6 @@ class PackageIT {
 
     private BootedHosts hosts;
 
-    private static Optional<String> missing() {
-        for (String program : List.of(
-                "usr/bin/systemd-nspawn",
-                "usr/bin/apt-get",
-                "usr/sbin/pcs",
-                "usr/sbin/crm",
-                "usr/sbin/pacemakerd",
-                "usr/sbin/corosync-notifyd",
-                "usr/sbin/corosync-qdevice",
-                "usr/bin/corosync-qnetd",
-                "usr/sbin/qb-blackbox")) {
-            if (!Files.exists(Path.of("/", program))) {
-                return Optional.of("/" + program + " is missing (.ci/run installs it)");
-            }
-        }
-        return Optional.empty();
-    }
-
     @AfterEach
     void end() throws Exception {
         if (hosts != null) {
@@ -111,8 +93,16 @@ class PackageIT {
 
     @Test
     void clusterSurvivesInstallUpgradeKillAndRemoval() throws Exception {
-        Optional<String> missing = missing();
-        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        Packages.assumeInstalled(
+                "/usr/bin/systemd-nspawn",
+                "/usr/bin/apt-get",
+                "/usr/sbin/pcs",
+                "/usr/sbin/crm",
+                "/usr/sbin/pacemakerd",
+                "/usr/sbin/corosync-notifyd",
+                "/usr/sbin/corosync-qdevice",
+                "/usr/bin/corosync-qnetd",
+                "/usr/sbin/qb-blackbox");
         hosts = new BootedHosts(directory);
         Optional<String> reason = hosts.boot();
         assumeTrue(reason.isEmpty(), () -> "skipped: " + reason.orElse(""));
@@ -138,6 +128,7 @@ class PackageIT {
         hosts.done(ALPHA, "pcs", "resource", "enable", "dummy");
         awaitResourceOnAlpha();
         assertIsReadLikeTheDaemon();
+        assertTrue(isSandboxed(), "a first installation turns the sandbox on");
 
         hosts.write(
                 ALPHA,
@@ -152,6 +143,7 @@ class PackageIT {
         assertRuns(versionOf(STANDARD));
         awaitResourceOnAlpha();
         assertLeftCleanlyAndResourceMoved();
+        assertFalse(isSandboxed(), "an upgrade from a version before 0.3 leaves the sandbox off");
         assertTrue(commandLine().contains("-Dmine=kept"), "settings stay");
         Await.until("the deployed bundle runs again", TIMEOUT, () -> Files.exists(markerFile));
 
@@ -181,8 +173,12 @@ class PackageIT {
         hosts.done(ALPHA, "apt-get", "--yes", "purge", "carousel");
         assertTheDaemonRuns();
         awaitResourceOnAlpha();
-        for (String path :
-                List.of("etc/carousel", "var/lib/carousel", "usr/share/carousel", "var/lib/corosync/cache")) {
+        for (String path : List.of(
+                "etc/carousel",
+                "var/lib/carousel",
+                "usr/share/carousel",
+                "var/lib/corosync/cache",
+                "etc/systemd/system/corosync.service.d")) {
             assertFalse(Files.exists(hosts.file(ALPHA, path)), path);
         }
         List<String> state =
@@ -230,23 +226,12 @@ class PackageIT {
     }
 
     private Path pack(Path distribution, String version) throws Exception {
-        Path target = directory.resolve("carousel-" + version + ".deb");
-        Path tools = Path.of(System.getProperty("distributor.dir"));
-        ProgramRun made = ProgramRun.of(
-                directory,
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                        "-cp",
-                        tools.resolve("classes") + ":" + Files.readString(tools.resolve("class-path")),
-                        "carousel.distributor.DebianPackageCommand",
-                        distribution.toString(),
-                        PACKAGING.toString(),
-                        "standard",
-                        version,
-                        "2025-01-01T00:00:00Z",
-                        target.toString()));
-        assertEquals(0, made.status(), made::toString);
-        return target;
+        return Packages.build(distribution, "standard", version, directory.resolve("carousel-" + version + ".deb"));
+    }
+
+    private boolean isSandboxed() throws Exception {
+        return hosts.done(ALPHA, "findmnt", "--task", process(), "-rno", "TARGET,OPTIONS")
+                .contains("\n/usr ro,");
     }
 
     private static String versionOf(Path distribution) throws IOException {

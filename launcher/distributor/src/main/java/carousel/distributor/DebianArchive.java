@@ -1,5 +1,12 @@
 package carousel.distributor;
 
+import static carousel.distributor.FileTree.DIRECTORY_MODE;
+import static carousel.distributor.FileTree.FILE_MODE;
+import static carousel.distributor.FileTree.LINK_MODE;
+
+import carousel.distributor.FileTree.File;
+import carousel.distributor.FileTree.Item;
+import carousel.distributor.FileTree.Link;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,52 +33,14 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
  * reproducible.
  */
 final class DebianArchive {
-    static final int FILE_MODE = 0644;
-    static final int EXECUTABLE_MODE = 0755;
-
-    private static final int DIRECTORY_MODE = 0755;
-    private static final int LINK_MODE = 0777;
     private static final int FILE_TYPE = 0100000;
     private static final int KIBIBYTE = 1024;
 
-    /** The entries by relative path. Parent directories are added automatically. */
-    private final Map<String, Item> data = new TreeMap<>();
-
+    private final Map<String, Item> data;
     private final Map<String, Item> control = new TreeMap<>();
 
-    private sealed interface Item {}
-
-    private static final class File implements Item {
-        final byte[] content;
-        final int mode;
-
-        File(byte[] content, int mode) {
-            this.content = content;
-            this.mode = mode;
-        }
-    }
-
-    private record Link(String target) implements Item {}
-
-    private record Directory() implements Item {}
-
-    void file(String path, byte[] content, int mode) {
-        add(path, new File(content, mode));
-    }
-
-    void file(String path, String text) {
-        file(path, text.getBytes(StandardCharsets.UTF_8), FILE_MODE);
-    }
-
-    void link(String path, String target) {
-        add(path, new Link(target));
-    }
-
-    private void add(String path, Item item) {
-        data.put(path, item);
-        for (int slash = path.lastIndexOf('/'); slash > 0; slash = path.lastIndexOf('/', slash - 1)) {
-            data.put(path.substring(0, slash), new Directory());
-        }
+    DebianArchive(FileTree files) {
+        data = files.items();
     }
 
     /** Adds a file that dpkg reads or runs, such as {@code control} or {@code postinst}. */
@@ -118,7 +87,7 @@ final class DebianArchive {
                     put(tar, new TarArchiveEntry(name), file.mode, file.content, time);
                 } else if (item.getValue() instanceof Link link) {
                     TarArchiveEntry entry = new TarArchiveEntry(name, TarConstants.LF_SYMLINK);
-                    entry.setLinkName(link.target);
+                    entry.setLinkName(link.target());
                     put(tar, entry, LINK_MODE, new byte[0], time);
                 } else {
                     put(tar, new TarArchiveEntry(name + "/"), DIRECTORY_MODE, new byte[0], time);

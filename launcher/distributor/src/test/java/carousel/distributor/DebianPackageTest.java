@@ -48,7 +48,10 @@ class DebianPackageTest {
         write("deploy/README", "\n");
         write("doc/CHANGELOG.md", "\n");
         write("doc/operations.md", "\n");
-        write("systemd/corosync.service", Files.readString(COMMON.resolve("systemd/corosync.service")));
+        for (String unit :
+                new String[] {"systemd/corosync.service", "systemd/corosync.service.d/carousel-sandbox.conf"}) {
+            write(unit, Files.readString(COMMON.resolve(unit)));
+        }
     }
 
     private void write(String name, String text) throws IOException {
@@ -140,8 +143,8 @@ class DebianPackageTest {
 
     @Test
     void versionIncludesDistributionName() {
-        assertEquals("1.2.0", DebianPackage.debianVersion("standard", "1.2.0"));
-        assertEquals("1.2.0~SNAPSHOT+full", DebianPackage.debianVersion("full", "1.2.0-SNAPSHOT"));
+        assertEquals("1.2.0", PackageLayout.version("standard", "1.2.0"));
+        assertEquals("1.2.0~SNAPSHOT+full", PackageLayout.version("full", "1.2.0-SNAPSHOT"));
     }
 
     @Test
