@@ -169,12 +169,13 @@ class PackageIT {
                 "-ec",
                 "touch /etc/carousel/administration.key; cd /var/lib/corosync; mkdir -p administration sam/shop;"
                         + " touch administration/catalogue sam/shop/output.log incident-of-console.zip"
-                        + " maglev_hash_key shell.history");
+                        + " maglev_hash_key shell.history; mkdir -p /etc/corosync/carousel-cluster");
         hosts.done(ALPHA, "apt-get", "--yes", "purge", "carousel");
         assertTheDaemonRuns();
         awaitResourceOnAlpha();
         for (String path : List.of(
                 "etc/carousel",
+                "etc/corosync/carousel-cluster",
                 "var/lib/carousel",
                 "usr/share/carousel",
                 "var/lib/corosync/cache",
