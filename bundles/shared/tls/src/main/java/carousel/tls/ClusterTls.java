@@ -25,7 +25,7 @@ public final class ClusterTls {
      * session tickets. A ticket would let a peer resume its session without a certificate check, even after a key
      * change.
      */
-    private static final int NO_TICKETS_SECONDS = 8 * 24 * 60 * 60;
+    static final int NO_TICKETS_SECONDS = 8 * 24 * 60 * 60;
 
     private final String ownRole;
     private final String peerRole;

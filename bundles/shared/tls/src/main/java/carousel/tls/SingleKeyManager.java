@@ -17,20 +17,26 @@ import org.jspecify.annotations.Nullable;
 final class SingleKeyManager extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";
 
-    private final byte[] clusterKey;
-    private final String purpose;
+    interface Source {
+        Credentials create() throws GeneralSecurityException;
+    }
+
+    private final Source source;
     private @Nullable Credentials credentials;
 
     SingleKeyManager(byte[] clusterKey, String purpose) {
-        this.clusterKey = clusterKey;
-        this.purpose = purpose;
+        this(() -> Credentials.generate(clusterKey, purpose));
+    }
+
+    SingleKeyManager(Source source) {
+        this.source = source;
     }
 
     /** Creates the credentials on first use, which happens in a TLS handshake task outside the event loop. */
     private synchronized Credentials credentials() {
         if (credentials == null) {
             try {
-                credentials = Credentials.generate(clusterKey, purpose);
+                credentials = source.create();
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("The JDK cannot create a TLS certificate: " + e.getMessage(), e);
             }
