@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * {@code carousel.demand=wait}, it returns when the bundles have started. With {@code carousel.demand=background}, it
  * does not block, so the event loop may call it.
  *
+ * <p>If a bundle also has the property {@code carousel.on-demand-file.SYMBOLIC-NAME}, the words in corosync.conf do not
+ * start it. Instead, it starts with the node if that file exists, relative to the directory of corosync.conf.
+ *
  * <p>A bundle starts on demand only once. From then on it is an ordinary bundle, which stays stopped if a user stops it.
  */
 final class OnDemandBundles {
@@ -41,6 +44,7 @@ final class OnDemandBundles {
 
     private static final String ENABLED = "carousel.on-demand";
     private static final String WORDS_PREFIX = "carousel.on-demand.";
+    private static final String FILE_PREFIX = "carousel.on-demand-file.";
     private static final String WORDS_FOR_ALL = WORDS_PREFIX + "all";
     private static final int MAX_CONFIGURATION_BYTES = 4 << 20;
     private static final long LOCK_TIMEOUT_SECONDS = 30;
@@ -94,7 +98,7 @@ final class OnDemandBundles {
             try (InputStream input = Files.newInputStream(configuration)) {
                 byte[] bytes = input.readNBytes(MAX_CONFIGURATION_BYTES);
                 if (bytes.length < MAX_CONFIGURATION_BYTES) {
-                    start(withoutComments(new String(bytes, StandardCharsets.ISO_8859_1)));
+                    start(configured(configuration, new String(bytes, StandardCharsets.ISO_8859_1)));
                     return;
                 }
             } catch (IOException e) {
@@ -102,6 +106,18 @@ final class OnDemandBundles {
             }
         }
         start(new ArrayList<>(waiting.keySet()));
+    }
+
+    private List<Bundle> configured(Path configuration, String content) {
+        List<Bundle> named = named(withoutComments(content));
+        List<Bundle> needed = new ArrayList<>();
+        for (Bundle bundle : waiting.keySet()) {
+            String file = properties.get(FILE_PREFIX + bundle.getSymbolicName());
+            if (file == null ? named.contains(bundle) : Files.exists(configuration.resolveSibling(file))) {
+                needed.add(bundle);
+            }
+        }
+        return needed;
     }
 
     private static String withoutComments(String configuration) {

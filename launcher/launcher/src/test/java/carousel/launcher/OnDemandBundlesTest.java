@@ -104,6 +104,15 @@ class OnDemandBundlesTest {
     }
 
     @Test
+    void markerFileReplacesTheWordsOfTheConfiguration() throws Exception {
+        properties.put("carousel.on-demand-file.lz4", "missing");
+        properties.put("carousel.on-demand-file.zstd", "present");
+        Files.createFile(directory.resolve("present"));
+        start("name: lz4");
+        assertEquals(List.of("core", "zstd"), active());
+    }
+
+    @Test
     void startsOnlyWhatTheConfigurationNames() throws Exception {
         start("totem {\r\n  # or zstd\r\n  cluster_name: zstd2\r\n  knet_compression_model:lz4hc\r\n}");
         assertEquals(List.of("core", "lz4"), active());

@@ -28,7 +28,9 @@ import carousel.config.internal.reload.ReloadDraft;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -347,7 +349,11 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     private void startProviders(ConfigurationKeys keys, @Nullable CryptoSettings crypto) {
         Consumer<String> launcher = demand;
         if (launcher != null) {
-            String values = String.join(" ", keys.withPrefix("totem.").values());
+            Map<String, String> settings = new HashMap<>(keys.withPrefix("totem."));
+            // A name such as "web-cluster" selects no provider, but could contain the word that starts a bundle.
+            settings.remove("totem.cluster_name");
+            settings.remove("totem.keyfile");
+            String values = String.join(" ", settings.values());
             launcher.accept(crypto == null ? values : values + " " + crypto.hash());
         }
     }
