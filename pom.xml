@@ -33,6 +33,7 @@
     <module>bundles/shell</module>
     <module>bundles/deployment</module>
     <module>bundles/administration</module>
+    <module>bundles/cluster</module>
     <module>bundles/metrics</module>
     <module>bundles/console</module>
     <module>crypto-providers/packet</module>

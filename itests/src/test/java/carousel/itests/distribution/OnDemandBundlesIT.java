@@ -68,6 +68,7 @@ class OnDemandBundlesIT {
         try {
             node.awaitMembers(TIMEOUT, 1);
             Set<String> expected = new TreeSet<>(List.of(
+                    "cluster",
                     "compression.bzip2",
                     "compression.lz4",
                     "compression.lzma",

@@ -1,0 +1,174 @@
+package carousel.cluster.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import carousel.api.cfg.Cfg;
+import carousel.api.config.AddressText;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.ConfigurationException;
+import carousel.api.config.ConfigurationReader;
+import carousel.api.config.InterfaceConfiguration;
+import carousel.api.config.ReloadPlan;
+import carousel.api.config.SectionValidator;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.wiring.BundleWiring;
+
+/** Validates a proposed corosync.conf with the code that a start and a reload use, and against the state of the links. */
+record CandidateCheck(NodeServices services, NodeStore store) {
+    /** Returns the warnings that the running configuration does not have. */
+    List<String> run(ConfigText text, Path keyFile, Set<Integer> ring, boolean isForced) throws ClusterException {
+        ClusterConfiguration running = services.running();
+        ConfigurationReader reader = services.get(ConfigurationReader.class);
+        // Writing next to the real files shows that both directories are writable, and includes the same uidgid.d.
+        Path candidate = store.configuration().resolveSibling(".corosync.conf.candidate");
+        Path candidateKey = keyFile.resolveSibling(".authkey.candidate");
+        UnaryOperator<String> rename = message -> message.replace(candidate.toString(), "corosync.conf");
+        try {
+            store.disk().write(candidateKey, new Bytes(new byte[Revision.KEY_BYTES]), NodeStore.PRIVATE);
+            // The change restores a missing key file, so that must not fail the check.
+            ConfigText checked = Files.exists(keyFile) ? text : NodeStore.localText(text, candidateKey.toString());
+            store.disk().write(candidate, checked.bytes(), NodeStore.PRIVATE);
+            checkPorts(running, reader.read(candidate, services.nodeName()));
+            ReloadPlan plan = reader.reread(withFile(running, candidate), services.nodeName());
+            List<String> warnings = new ArrayList<>(check(plan, ring, isForced));
+            plan.next().warnings().stream()
+                    .filter(warning -> !running.warnings()
+                            .contains(warning.replace(
+                                    candidate.toString(), running.file().toString())))
+                    .forEach(warnings::add);
+            return warnings.stream().map(rename).toList();
+        } catch (ConfigurationException e) {
+            throw new ClusterException(rename.apply(String.valueOf(e.getMessage())));
+        } finally {
+            store.disk().delete(candidate);
+            store.disk().delete(candidateKey);
+        }
+    }
+
+    private List<String> check(ReloadPlan plan, Set<Integer> ring, boolean isForced) throws ClusterException {
+        List<String> warnings = new ArrayList<>();
+        for (String notice : plan.notices()) {
+            // Unlike the section system, the other read-only keys must be equal on all running nodes.
+            if (!notice.contains("'system.")) {
+                throw new ClusterException(notice + ". See \"Changes that need a restart\" in docs/cluster.md.");
+            }
+            warnings.add(notice + "; it takes effect when the node restarts.");
+        }
+        checkNewLinks(plan);
+
+        List<String> mistakes = new ArrayList<>(sectionMistakes(plan));
+        mistakes.addAll(lostPeers(plan, ring));
+        if (!mistakes.isEmpty() && !isForced) {
+            throw new ClusterException(String.join("\n", mistakes) + "\nUse --force to make the change anyway.");
+        }
+        warnings.addAll(mistakes);
+        return warnings;
+    }
+
+    private static void checkNewLinks(ReloadPlan plan) throws ClusterException {
+        for (InterfaceConfiguration link : plan.next().interfaces().values()) {
+            InetAddress address = plan.next().local().addresses().get(link.linkNumber());
+            if (address == null || plan.running().interfaces().containsKey(link.linkNumber())) {
+                continue;
+            }
+            if (!LocalAddresses.isLocal(address)) {
+                throw new ClusterException(AddressText.of(address) + " is not an address of this node.");
+            }
+            try {
+                if (link.transport().equals("udp")) {
+                    new DatagramSocket(link.port(), address).close();
+                }
+            } catch (SocketException e) {
+                throw new ClusterException("Cannot use UDP port " + link.port() + " of " + AddressText.of(address)
+                        + ": " + e.getMessage() + ".");
+            }
+        }
+    }
+
+    /** Rejects a new port for an existing link. A reload ignores it, so the next node to restart would lose the link. */
+    private static void checkPorts(ClusterConfiguration running, ClusterConfiguration restarted)
+            throws ClusterException {
+        for (InterfaceConfiguration link : restarted.interfaces().values()) {
+            if (running.interfaces().getOrDefault(link.linkNumber(), link).port() != link.port()) {
+                throw new ClusterException("The port of link " + link.linkNumber()
+                        + " cannot change. Add a link with the new port, and remove this one.");
+            }
+        }
+    }
+
+    private List<String> lostPeers(ReloadPlan plan, Set<Integer> ring) throws ClusterException {
+        Set<Integer> links = plan.next().interfaces().keySet();
+        if (links.containsAll(plan.running().interfaces().keySet())) {
+            return List.of();
+        }
+        return NodeServices.await(services.get(Cfg.class).nodes()).stream()
+                .filter(peer -> !peer.local() && ring.contains(peer.nodeId()))
+                .filter(peer ->
+                        peer.links().stream().noneMatch(link -> link.connected() && links.contains(link.linkNumber())))
+                .map(peer -> "No remaining link to node " + peer.nodeId() + " is connected; see \"carousel links\".")
+                .toList();
+    }
+
+    /** Returns the new mistakes in sections such as sam and maglev, which a reload would only log. */
+    private List<String> sectionMistakes(ReloadPlan plan) {
+        List<String> mistakes = new ArrayList<>();
+        for (Bundle bundle : services.context().getBundles()) {
+            BundleWiring wiring = bundle.adapt(BundleWiring.class);
+            URL list = wiring == null ? null : bundle.getEntry("META-INF/services/" + SectionValidator.class.getName());
+            if (list == null) {
+                continue;
+            }
+            try (InputStream in = list.openStream()) {
+                for (String name : new String(in.readAllBytes(), UTF_8)
+                        .lines()
+                        .map(line -> line.replaceFirst("#.*", "").strip())
+                        .filter(line -> !line.isEmpty())
+                        .toList()) {
+                    SectionValidator validator = bundle.loadClass(name)
+                            .asSubclass(SectionValidator.class)
+                            .getConstructor()
+                            .newInstance();
+                    List<String> known = validator.validate(plan.running());
+                    validator.validate(plan.next()).stream()
+                            .filter(mistake -> !known.contains(mistake))
+                            .forEach(mistakes::add);
+                }
+            } catch (IOException | ReflectiveOperationException | RuntimeException e) {
+                mistakes.add("The bundle " + bundle.getSymbolicName() + " cannot check its sections: " + e);
+            }
+        }
+        return mistakes;
+    }
+
+    private static ClusterConfiguration withFile(ClusterConfiguration running, Path file) {
+        return new ClusterConfiguration(
+                file,
+                running.keys(),
+                running.map(),
+                running.clusterName(),
+                running.totem(),
+                running.knet(),
+                running.interfaces(),
+                running.nodes(),
+                running.localPosition(),
+                running.stateDirectory(),
+                running.system(),
+                running.logging(),
+                running.quorum(),
+                running.access(),
+                running.warnings(),
+                running.key());
+    }
+}

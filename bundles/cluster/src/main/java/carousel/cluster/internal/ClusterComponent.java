@@ -1,0 +1,153 @@
+package carousel.cluster.internal;
+
+import carousel.api.cmap.CmapValue;
+import carousel.api.cmap.Icmap;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.crypto.ClusterSecret;
+import carousel.api.quorum.QuorumListener;
+import carousel.api.quorum.QuorumState;
+import carousel.tls.NodeIdentity;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the change protocol if this node has opted in through {@code init}, {@code join} or {@code adopt}. Otherwise it
+ * opens no port and starts no thread.
+ */
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {ClusterComponent.class, QuorumListener.class},
+        immediate = true)
+public final class ClusterComponent implements QuorumListener {
+    static final String NOT_MANAGED =
+            "\"carousel cluster\" does not manage this node. Create a cluster with \"carousel cluster init\", or take over the existing one with \"carousel cluster adopt\".";
+
+    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
+
+    /** While this key exists, the cmap service does not stop a node that has an older {@code config_version}. */
+    private static final String MANAGED_KEY = "runtime.config.cluster_managed";
+
+    private final NodeServices services;
+    private final NodeStore store;
+    private final Icmap map;
+    private volatile @Nullable ManagedNode node;
+    private volatile String startProblem = "";
+
+    /** Catches up with the other members. The engine has a higher start level, so it reads the updated files. */
+    @Activate
+    public ClusterComponent(BundleContext context, @Reference Icmap map) throws InterruptedException {
+        this.map = map;
+        services = new NodeServices(context);
+        store = new NodeStore(
+                new LocalDisk(),
+                Path.of(Objects.requireNonNullElse(context.getProperty("carousel.conf"), "corosync.conf"))
+                        .toAbsolutePath());
+        try {
+            NodeState state = store.load();
+            if (state != null) {
+                ManagedNode started = start(state);
+                if (started.participant().isVoter()) {
+                    started.awaitCatchUp(CATCH_UP_TIMEOUT);
+                }
+            }
+        } catch (ClusterException e) {
+            startProblem = e.reason();
+            LOG.error("This node takes no part in \"carousel cluster\" commands. {}", e.reason());
+        }
+    }
+
+    private ManagedNode start(NodeState state) throws ClusterException {
+        ManagedNode started = new ManagedNode(store, state, new RunningHost(services, store));
+        node = started;
+        map.set(MANAGED_KEY, CmapValue.unsigned8(1));
+        started.start();
+        return started;
+    }
+
+    @Deactivate
+    void close() {
+        ManagedNode current = node;
+        if (current != null) {
+            current.close();
+            map.delete(MANAGED_KEY);
+        }
+    }
+
+    @Override
+    public void quorumChanged(QuorumState state) {
+        ManagedNode current = node;
+        if (current != null) {
+            current.ringChanged();
+        }
+    }
+
+    NodeStore store() {
+        return store;
+    }
+
+    boolean isManaged() {
+        return node != null || !startProblem.isEmpty();
+    }
+
+    ManagedNode node() throws ClusterException {
+        ManagedNode current = node;
+        if (current == null) {
+            throw new ClusterException(
+                    startProblem.isEmpty() ? NOT_MANAGED + "\n" + OtherManagers.MANUAL_STEPS : startProblem);
+        }
+        return current;
+    }
+
+    /**
+     * Makes this running node a member, without changing its settings.
+     *
+     * @param token a token from the member at {@code address}, or null on the first node
+     */
+    synchronized void adopt(String address, @Nullable JoinToken token, int port) throws ClusterException {
+        if (node != null) {
+            throw new ClusterException("This node is already managed. To start over, delete " + store.directory()
+                    + " and restart the node.");
+        }
+        ClusterConfiguration running = services.running();
+        ConfigText text = store.readText(store.configuration());
+        String keyFile = text.value("totem", "keyfile").orElse("");
+        OtherManagers.check(store, NodeStore.keyFile(keyFile));
+        Edits.checkSupported(text);
+        Bytes key = store.disk().read(NodeStore.keyFile(keyFile));
+        int nodeId = running.local().nodeId();
+        if (key == null) {
+            throw new ClusterException(
+                    "The cluster has no key file. Create one and turn on encryption first (docs/key-rotation.md).");
+        }
+        if (!running.key().equals(ClusterSecret.of(key.array()))
+                || ListedNode.find(text, nodeId).isEmpty()) {
+            throw new ClusterException(
+                    "The node does not run with its current files. Run \"corosync-cfgtool -R\" first.");
+        }
+        NodeIdentity identity = NodeIdentity.generate();
+        Revision revision =
+                Revision.first(text, key, new Member(nodeId, identity.fingerprint(), Member.Role.VOTER), port);
+        if (token != null) {
+            try (JoinClient client = new JoinClient(address, port, token, identity)) {
+                revision = client.request(
+                                JoinRequest.Kind.ADOPT, revision.name(nodeId), List.of(), Edits.filesDigest(text, key))
+                        .granted();
+            }
+        }
+        store.disk().delete(store.tokenFile());
+        start(store.save(
+                NodeState.initial(new NodeState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision)));
+    }
+}

@@ -1,0 +1,121 @@
+package carousel.cluster.internal;
+
+import carousel.text.Json.JsonObject;
+import carousel.text.TextTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of {@code cluster status}.
+ *
+ * @param problems the local node's problems, apart from those in its reply
+ */
+record ClusterStatus(Replies replies, int localId, Host.Ring ring, int validTokens, List<String> problems) {
+    private static final String CURRENT = "current";
+
+    /** Returns whether this node has its vote, and every responding voter is in the ring with the same configuration. */
+    boolean isSettled() {
+        return state(localId).equals(CURRENT)
+                && replies.revision().voterIds().stream()
+                        .filter(replies.succeeded()::contains)
+                        .allMatch(id ->
+                                state(id).equals(CURRENT) && ring.members().contains(id));
+    }
+
+    private String state(int nodeId) {
+        Revision revision = replies.revision();
+        Reply reply = replies.byNode().get(nodeId);
+        if (reply == null) {
+            return "unmanaged";
+        } else if (!revision.voterIds().contains(nodeId)) {
+            return "joining";
+        } else if (!reply.isOk()) {
+            return "unreachable";
+        } else if (reply.conflictsWith(revision)) {
+            return "conflict";
+        } else if (!reply.text().isEmpty()) {
+            return "error";
+        }
+        return reply.isUpToDate(revision) && reply.progress().acceptedBallot() == 0 ? CURRENT : "changing";
+    }
+
+    private Optional<Long> version(int nodeId) {
+        return Optional.ofNullable(replies.byNode().get(nodeId))
+                .filter(Reply::isOk)
+                .map(reply -> reply.progress().version());
+    }
+
+    private List<String> messages() {
+        List<String> messages =
+                new ArrayList<>(replies.messages(replies.byNode().keySet()));
+        for (Member member : replies.revision().members()) {
+            if (member.role() == Member.Role.JOINING) {
+                messages.add(
+                        replies.revision().name(member.id())
+                                + ": It gets its vote when it is in the ring. Start it and open the links' ports (UDP 5405), or remove it.");
+            }
+        }
+        messages.addAll(problems);
+        return messages;
+    }
+
+    String text() {
+        ConfigText text = replies.revision().text();
+        TextTable table = new TextTable("Id", "Name", "Addresses", "Votes", "In ring", "Version", "State");
+        for (ListedNode node : ListedNode.all(text)) {
+            table.row(
+                    node.id(),
+                    node.name(),
+                    String.join(",", node.addresses().values()),
+                    node.votes(),
+                    ring.members().contains(node.id()) ? "yes" : "no",
+                    version(node.id()).map(String::valueOf).orElse("-"),
+                    state(node.id()));
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add("Cluster \"" + text.clusterName() + "\", config_version " + text.version());
+        lines.add(table.toString().stripTrailing());
+        lines.addAll(messages());
+        if (validTokens > 0) {
+            lines.add("Valid join tokens on this node: " + validTokens);
+        }
+        lines.add("Quorum: " + Votes.of(text, ring).describe() + ".");
+        Votes.advice(text).ifPresent(lines::add);
+        return String.join("\n", lines);
+    }
+
+    String json() {
+        ConfigText text = replies.revision().text();
+        List<JsonObject> nodes = new ArrayList<>();
+        for (ListedNode node : ListedNode.all(text)) {
+            JsonObject entry = new JsonObject()
+                    .with("id", node.id())
+                    .with("name", node.name())
+                    .with("addresses", List.copyOf(node.addresses().values()))
+                    .with("votes", node.votes())
+                    .with("in_ring", ring.members().contains(node.id()))
+                    .with("state", state(node.id()));
+            nodes.add(version(node.id())
+                    .map(version -> entry.with("config_version", version))
+                    .orElse(entry));
+        }
+        Votes votes = Votes.of(text, ring);
+        return new JsonObject()
+                .with("managed", true)
+                .with("cluster", text.clusterName())
+                .with("config_version", text.version())
+                .with("local_id", localId)
+                .with("settled", isSettled())
+                .with(
+                        "votes",
+                        new JsonObject()
+                                .with("expected", votes.expected())
+                                .with("needed", votes.needed())
+                                .with("present", votes.present()))
+                .with("valid_tokens", validTokens)
+                .with("nodes", nodes)
+                .with("problems", messages())
+                .text();
+    }
+}

@@ -1,0 +1,65 @@
+package carousel.cluster.internal;
+
+import carousel.text.Printable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the join listener: checks the token and adds the peer to the cluster. */
+record JoinHandler(ManagedNode node, NodeStore store, Host host) implements TlsListener.Handler {
+    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+
+    @Override
+    public void serve(Connection connection, Runnable authenticated) throws IOException {
+        try {
+            JoinRequest request = connection.receive(JoinRequest::read, JoinRequest.MAX_BYTES);
+            node.tokens().check(request.secret());
+            authenticated.run();
+            boolean isPrivate =
+                    !Files.getPosixFilePermissions(store.configuration()).contains(PosixFilePermission.OTHERS_READ);
+            if (request.kind() == JoinRequest.Kind.PREVIEW) {
+                Revision preview = edit(node.participant().committed(), request, connection.fingerprint());
+                connection.send(new JoinReply(preview.withKey(Bytes.EMPTY), isPrivate, ""));
+                request = connection.receive(JoinRequest::read, JoinRequest.MAX_BYTES);
+            }
+            connection.send(new JoinReply(admit(request, connection.fingerprint()), isPrivate, ""));
+        } catch (ClusterException e) {
+            connection.send(new JoinReply(null, false, e.reason()));
+            throw new IOException(e.reason(), e); // The listener logs a rejected token, with a rate limit.
+        }
+    }
+
+    private Revision admit(JoinRequest request, String fingerprint) throws ClusterException {
+        node.tokens().use(request.secret());
+        try {
+            Revision revision = node.change(base -> edit(base, request, fingerprint), ChangeOptions.NONE, line -> {});
+            LOG.info("Admitted node {} to the cluster with a join token", Printable.of(request.name()));
+            return revision;
+        } catch (ClusterException e) {
+            LOG.warn("Node {} could not join: {}", Printable.of(request.name()), Printable.of(e.reason()));
+            if (!e.isUndecided()) {
+                node.tokens().restore(request.secret());
+            }
+            throw e;
+        } finally {
+            node.updateListeners();
+        }
+    }
+
+    private Revision edit(Revision base, JoinRequest request, String fingerprint) throws ClusterException {
+        if (base.trusts(fingerprint)) {
+            throw new ClusterException("This node is already a member.");
+        }
+        return request.kind() == JoinRequest.Kind.ADOPT
+                ? Edits.adopt(base, request.name(), request.filesDigest(), fingerprint)
+                : Edits.join(
+                        base,
+                        request.name(),
+                        List.of(request.addresses().split(",", -1)),
+                        fingerprint,
+                        host.ring().members());
+    }
+}

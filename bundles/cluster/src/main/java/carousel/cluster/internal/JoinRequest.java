@@ -1,0 +1,40 @@
+package carousel.cluster.internal;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+
+/**
+ * A request to the join listener.
+ *
+ * @param addresses the new node's address on each link, separated by commas
+ * @param filesDigest for an adoption, the result of {@link Edits#filesDigest} on the node
+ */
+record JoinRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest) implements Codec.Writer {
+    static final int MAX_BYTES = 4096;
+
+    enum Kind {
+        /** Returns the configuration that a join would produce, without the key, so that the new node can check it. */
+        PREVIEW,
+        JOIN,
+        ADOPT
+    }
+
+    @Override
+    public void write(DataOutputStream out) throws IOException {
+        out.writeUTF(kind.name());
+        Codec.writeBytes(out, secret);
+        out.writeUTF(name);
+        out.writeUTF(addresses);
+        out.writeUTF(filesDigest);
+    }
+
+    static JoinRequest read(DataInputStream in) throws IOException {
+        return new JoinRequest(
+                Codec.readEnum(in, Kind.class),
+                Codec.readBytes(in, JoinToken.SECRET_BYTES),
+                in.readUTF(),
+                in.readUTF(),
+                in.readUTF());
+    }
+}

@@ -1,0 +1,99 @@
+package carousel.cluster.internal;
+
+import carousel.api.os.FileErrors;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The real file system. */
+final class LocalDisk implements Disk {
+    @Override
+    public @Nullable Bytes read(Path file) throws ClusterException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new ClusterException("Cannot read " + file + ": it is not a regular file.");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] content = in.readNBytes(Codec.MAX_BYTES + 1);
+            if (content.length > Codec.MAX_BYTES) {
+                throw new ClusterException("Cannot read " + file + ": it has more than " + Codec.MAX_BYTES + " bytes.");
+            }
+            return new Bytes(content);
+        } catch (NoSuchFileException e) {
+            return null;
+        } catch (IOException e) {
+            throw failure("read", file, e);
+        }
+    }
+
+    @Override
+    public void write(Path file, Bytes content, String mode) throws ClusterException {
+        Path temporary = file.resolveSibling("." + file.getFileName() + ".tmp");
+        try {
+            Files.createDirectories(directory(file));
+            Files.deleteIfExists(temporary);
+            try (FileChannel channel = FileChannel.open(
+                    temporary,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(NodeStore.PRIVATE)))) {
+                Channels.newOutputStream(channel).write(content.array());
+                setAccess(temporary, file, mode);
+                channel.force(true);
+                Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
+            syncDirectory(file);
+        } catch (IOException e) {
+            throw failure("write", file, e);
+        }
+    }
+
+    private static void setAccess(Path temporary, Path file, String mode) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(temporary, PosixFileAttributeView.class);
+        if (Files.exists(file)) {
+            PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
+            view.setOwner(old.owner());
+            view.setGroup(old.group());
+            view.setPermissions(old.permissions());
+        } else {
+            view.setPermissions(PosixFilePermissions.fromString(mode));
+        }
+    }
+
+    @Override
+    public void delete(Path file) throws ClusterException {
+        try {
+            if (Files.deleteIfExists(file)) {
+                syncDirectory(file);
+            }
+        } catch (IOException e) {
+            throw failure("delete", file, e);
+        }
+    }
+
+    private static Path directory(Path file) {
+        return Objects.requireNonNull(file.toAbsolutePath().getParent());
+    }
+
+    private static void syncDirectory(Path file) throws IOException {
+        try (FileChannel directory = FileChannel.open(directory(file))) {
+            directory.force(true);
+        }
+    }
+
+    static ClusterException failure(String action, Path file, IOException cause) {
+        return new ClusterException("Cannot " + action + " " + file + ": " + FileErrors.reason(cause) + ".");
+    }
+}

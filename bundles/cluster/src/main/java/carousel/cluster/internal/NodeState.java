@@ -1,0 +1,66 @@
+package carousel.cluster.internal;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The durable state of one member.
+ *
+ * @param committed the newest revision that this node knows to be decided
+ */
+record NodeState(Local local, Revision committed, Vote vote, Installed installed) implements Codec.Writer {
+    /**
+     * The properties that differ between members and never change.
+     *
+     * @param keyFile this node's {@code totem.keyfile}, or an empty string for Corosync's default
+     * @param identity the private TLS key and its certificate
+     */
+    record Local(int nodeId, String keyFile, Bytes identity) {}
+
+    /** The state of the Paxos acceptor for the revision after the committed one. */
+    record Vote(
+            long promised, long acceptedBallot, @Nullable Revision accepted) {
+        static final Vote NONE = new Vote(0, 0, null);
+    }
+
+    /** The revision that was last written to corosync.conf and the key file. The hashes reveal edits by others. */
+    record Installed(long sequence, String textDigest, String keyDigest) {
+        static final Installed NOTHING = new Installed(0, "", "");
+    }
+
+    static NodeState initial(Local local, Revision revision) {
+        return new NodeState(local, revision, Vote.NONE, Installed.NOTHING);
+    }
+
+    NodeState with(Vote newVote) {
+        return new NodeState(local, committed, newVote, installed);
+    }
+
+    boolean isInstalled() {
+        return installed.sequence() == committed.sequence();
+    }
+
+    @Override
+    public void write(DataOutputStream out) throws IOException {
+        out.writeInt(local.nodeId());
+        out.writeUTF(local.keyFile());
+        Codec.writeBytes(out, local.identity());
+        committed.write(out);
+        out.writeLong(vote.promised());
+        out.writeLong(vote.acceptedBallot());
+        Codec.writeOptional(out, vote.accepted());
+        out.writeLong(installed.sequence());
+        out.writeUTF(installed.textDigest());
+        out.writeUTF(installed.keyDigest());
+    }
+
+    static NodeState read(DataInputStream in) throws IOException {
+        return new NodeState(
+                new Local(in.readInt(), in.readUTF(), Codec.readBytes(in, Codec.MAX_BYTES)),
+                Revision.read(in),
+                new Vote(in.readLong(), in.readLong(), Codec.readOptional(in, Revision::read)),
+                new Installed(in.readLong(), in.readUTF(), in.readUTF()));
+    }
+}

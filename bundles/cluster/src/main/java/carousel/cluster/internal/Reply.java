@@ -1,0 +1,80 @@
+package carousel.cluster.internal;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member's response to a {@link Request}.
+ *
+ * @param text the reason for a failure; otherwise warnings, one per line
+ */
+record Reply(
+        Result result,
+        String text,
+        Progress progress,
+        @Nullable Revision revision) implements Codec.Writer {
+    enum Result {
+        OK,
+        REJECTED,
+        /** The sender is not a member of the receiver's committed revision. */
+        UNKNOWN_SENDER,
+        /** No response arrived. The receiver may still have executed the request. */
+        UNREACHABLE
+    }
+
+    /**
+     * The receiver's state after the request.
+     *
+     * @param acceptedBallot 0 unless the receiver holds a proposal that it does not know to be decided
+     * @param isActive whether the receiver has installed and reloaded its committed revision
+     */
+    record Progress(
+            long sequence, long revisionId, long version, long promised, long acceptedBallot, boolean isActive) {}
+
+    static Reply unreachable(String reason) {
+        return new Reply(Result.UNREACHABLE, reason, new Progress(0, 0, 0, 0, 0, false), null);
+    }
+
+    /** Creates the response to an unauthenticated peer. It reveals only the sequence number. */
+    static Reply unknownSender(long sequence) {
+        return new Reply(
+                Result.UNKNOWN_SENDER, "It does not know this node.", new Progress(sequence, 0, 0, 0, 0, false), null);
+    }
+
+    boolean isOk() {
+        return result == Result.OK;
+    }
+
+    /** Returns whether the receiver decided a different revision with this number. Only a forced removal allows that. */
+    boolean conflictsWith(Revision own) {
+        return isOk() && progress.sequence() == own.sequence() && progress.revisionId() != own.id();
+    }
+
+    boolean isUpToDate(Revision own) {
+        return isOk() && progress.sequence() == own.sequence() && progress.isActive() && !conflictsWith(own);
+    }
+
+    @Override
+    public void write(DataOutputStream out) throws IOException {
+        out.writeUTF(result.name());
+        Codec.writeBytes(out, Bytes.of(text));
+        out.writeLong(progress.sequence());
+        out.writeLong(progress.revisionId());
+        out.writeLong(progress.version());
+        out.writeLong(progress.promised());
+        out.writeLong(progress.acceptedBallot());
+        out.writeBoolean(progress.isActive());
+        Codec.writeOptional(out, revision);
+    }
+
+    static Reply read(DataInputStream in) throws IOException {
+        return new Reply(
+                Codec.readEnum(in, Result.class),
+                Codec.readText(in),
+                new Progress(
+                        in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean()),
+                Codec.readOptional(in, Revision::read));
+    }
+}

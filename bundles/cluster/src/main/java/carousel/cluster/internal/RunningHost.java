@@ -1,0 +1,144 @@
+package carousel.cluster.internal;
+
+import carousel.api.cfg.Cfg;
+import carousel.api.cfg.ReloadResult;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.ConfigurationException;
+import carousel.api.config.ConfigurationProblem;
+import carousel.api.config.ConfigurationReader;
+import carousel.api.config.NodeConfiguration;
+import carousel.api.config.ReloadPlan;
+import carousel.api.crypto.ClusterSecret;
+import carousel.api.node.Node;
+import carousel.api.node.NodeStatus;
+import carousel.api.quorum.NodeVotes;
+import carousel.api.quorum.Votequorum;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the change protocol to the node in this framework. */
+record RunningHost(NodeServices services, NodeStore store) implements Host {
+    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+    private static final Duration RING_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+    @Override
+    public Ring ring() {
+        try {
+            NodeStatus status = NodeServices.await(services.get(Node.class).status());
+            return new Ring(
+                    Set.copyOf(status.ring().members()),
+                    votes().stream()
+                            .anyMatch(node -> node.state() == NodeVotes.State.MEMBER
+                                    && node.device().castsVote()));
+        } catch (ClusterException e) {
+            return new Ring(Set.of(), false);
+        }
+    }
+
+    private List<NodeVotes> votes() {
+        try {
+            return NodeServices.await(services.get(Votequorum.class).nodes());
+        } catch (ClusterException e) {
+            return List.of(); // The cluster does not use votequorum.
+        }
+    }
+
+    @Override
+    public List<String> validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException {
+        OtherManagers.check(store, keyFile);
+        OtherManagers.checkHeader(text, "the new file");
+        return new CandidateCheck(services, store).run(text, keyFile, ring().members(), isForced);
+    }
+
+    @Override
+    public boolean isRunning(Revision revision) {
+        try {
+            ClusterConfiguration running = services.running();
+            return ConfigText.number(Optional.ofNullable(running.keys().get("totem.config_version")), 0)
+                            == revision.text().version()
+                    && running.key().equals(ClusterSecret.of(revision.key().array()));
+        } catch (ClusterException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void activate(Revision revision) throws ClusterException {
+        ReloadPlan plan;
+        try {
+            plan = services.get(ConfigurationReader.class).reread(services.running(), services.nodeName());
+        } catch (ConfigurationException e) {
+            throw new ClusterException(String.valueOf(e.getMessage()));
+        }
+        // A removed node must leave first: cutting its links would stall the ring, and its vote would stay expected.
+        List<Integer> removed =
+                plan.removedNodes().stream().map(NodeConfiguration::nodeId).toList();
+        BooleanSupplier haveLeft = () -> Collections.disjoint(ring().members(), removed)
+                && countedVotes().keySet().stream().noneMatch(removed::contains);
+        boolean leftInTime = NodeServices.poll(RING_TIMEOUT, POLL_INTERVAL, haveLeft);
+        awaitVotesOfNewNodes(plan, revision);
+        Node node = services.get(Node.class);
+        if (plan.cryptoChanged()) {
+            reloadRing();
+        } else {
+            NodeServices.await(node.reloadLocally());
+        }
+        if (!leftInTime) {
+            for (int nodeId : removed) {
+                NodeServices.await(node.excludeMember(nodeId));
+            }
+            NodeServices.poll(RING_TIMEOUT, POLL_INTERVAL, haveLeft);
+            NodeServices.await(node.reloadLocally());
+        }
+    }
+
+    /** Lets a promoted node announce its vote before this node expects it. The reverse order would interrupt quorum. */
+    private void awaitVotesOfNewNodes(ReloadPlan plan, Revision revision) {
+        Map<Integer, Long> before = plan.running().quorum().nodeVotes();
+        List<Integer> promoted = ListedNode.all(revision.text()).stream()
+                .filter(node -> node.votes() > 0 && before.getOrDefault(node.id(), 0L) == 0)
+                .map(ListedNode::id)
+                .toList();
+        if (!promoted.contains(plan.running().local().nodeId())) {
+            NodeServices.poll(
+                    RING_TIMEOUT,
+                    POLL_INTERVAL,
+                    () -> promoted.stream().allMatch(id -> countedVotes().getOrDefault(id, 1L) > 0));
+        }
+    }
+
+    private Map<Integer, Long> countedVotes() {
+        return votes().stream()
+                .filter(node -> node.state() == NodeVotes.State.MEMBER)
+                .collect(Collectors.toMap(NodeVotes::nodeId, NodeVotes::votes));
+    }
+
+    @Override
+    public void reloadRing() throws ClusterException {
+        ReloadResult result = NodeServices.await(services.get(Cfg.class).reload());
+        if (!result.isApplied()) {
+            throw new ClusterException(result.problems().stream()
+                    .map(ConfigurationProblem::toString)
+                    .collect(Collectors.joining("\n")));
+        }
+    }
+
+    @Override
+    public void stop() {
+        services.find(IntConsumer.class, "(carousel.exit=true)")
+                .ifPresentOrElse(
+                        exit -> exit.accept(0),
+                        () -> LOG.error("The removed node cannot stop itself. Stop the application that hosts it"));
+    }
+}

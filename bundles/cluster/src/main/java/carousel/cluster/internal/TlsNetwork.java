@@ -1,0 +1,117 @@
+package carousel.cluster.internal;
+
+import carousel.api.process.DaemonThreads;
+import carousel.tls.NodeIdentity;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Sends requests to all addressed members concurrently. The steps of one operation share connections. Thread-safe. */
+final class TlsNetwork implements Network, AutoCloseable {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The timeout for the other requests. It allows for a slow disk, name resolution and a change of the ring. */
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
+
+    private final NodeIdentity identity;
+    private final Function<Request, Reply> local;
+    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("carousel-cluster-call"));
+
+    /** The connections that no request is using, by the peer's fingerprint. */
+    private final Map<String, Connection> idle = new ConcurrentHashMap<>();
+
+    /** @param local executes the requests to this node */
+    TlsNetwork(NodeIdentity identity, Function<Request, Reply> local) {
+        this.identity = identity;
+        this.local = local;
+    }
+
+    @Override
+    public Replies call(Revision revision, Collection<Integer> nodeIds, Request request) {
+        Map<Integer, CompletableFuture<Reply>> calls = new TreeMap<>();
+        nodeIds.forEach(id -> calls.put(id, start(revision, revision.member(id).orElseThrow(), request)));
+        SortedMap<Integer, Reply> replies = new TreeMap<>();
+        calls.forEach((id, call) -> replies.put(id, call.join()));
+        return new Replies(revision, replies);
+    }
+
+    private CompletableFuture<Reply> start(Revision revision, Member member, Request request) {
+        Duration timeout = request.kind() == Request.Kind.STATUS ? STATUS_TIMEOUT : STEP_TIMEOUT;
+        try {
+            if (member.fingerprint().equals(identity.fingerprint())) {
+                return CompletableFuture.supplyAsync(() -> local.apply(request), threads)
+                        .completeOnTimeout(
+                                Reply.unreachable("No response; its disk may be stalled."),
+                                timeout.toSeconds(),
+                                TimeUnit.SECONDS);
+            }
+            return CompletableFuture.supplyAsync(() -> send(revision, member, request, timeout), threads);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.completedFuture(Reply.unreachable("The local node is stopping."));
+        }
+    }
+
+    private Reply send(Revision revision, Member member, Request request, Duration timeout) {
+        Set<String> reasons = new LinkedHashSet<>();
+        Connection open = idle.remove(member.fingerprint());
+        if (open != null) {
+            try {
+                return exchange(open, request, timeout);
+            } catch (IOException e) {
+                reasons.add(Connection.reason(e)); // The peer may have restarted. Repeating a request is harmless.
+            }
+        }
+        for (String address : revision.node(member.id()).addresses().values()) {
+            try {
+                return exchange(
+                        Connection.open(address, revision.port(), identity, member.fingerprint()), request, timeout);
+            } catch (IOException e) {
+                reasons.add(Connection.reason(e));
+            }
+        }
+        return Reply.unreachable(
+                "Not reachable on TCP port " + revision.port() + " (" + String.join("; ", reasons) + ").");
+    }
+
+    private Reply exchange(Connection connection, Request request, Duration timeout) throws IOException {
+        boolean isKept = false;
+        try {
+            Reply reply = connection.exchange(request, Reply::read, timeout);
+            isKept = reply.isOk()
+                    && !threads.isShutdown()
+                    && idle.putIfAbsent(connection.fingerprint(), connection) == null;
+            return reply;
+        } finally {
+            if (!isKept) {
+                connection.close();
+            }
+        }
+    }
+
+    /** Closes the unused connections at the end of an operation. */
+    void disconnect() {
+        idle.forEach((fingerprint, connection) -> {
+            if (idle.remove(fingerprint, connection)) {
+                connection.close();
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        threads.shutdown();
+        disconnect();
+    }
+}

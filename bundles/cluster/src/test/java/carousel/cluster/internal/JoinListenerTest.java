@@ -1,0 +1,169 @@
+package carousel.cluster.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.process.DaemonThreads;
+import carousel.tls.NodeIdentity;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Joins a member over TLS on the loopback interface. */
+@Timeout(120)
+class JoinListenerTest {
+    private static final String ADDRESS = "127.0.0.1";
+    private static final Duration LONG = Duration.ofMinutes(10);
+
+    private SimulatedHost host;
+    private ManagedNode node;
+    private Revision before;
+    private int port;
+
+    /** Returns a free port whose successor is free too. Both are below the range for outgoing connections. */
+    static int freePorts() throws IOException {
+        for (int port = 20_000 + (int) (ProcessHandle.current().pid() % 5000) * 2; port < 32_000; port += 2) {
+            try {
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+                new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress()).close();
+                return port;
+            } catch (BindException e) {
+                // Try the next pair.
+            }
+        }
+        throw new IOException("No port is free.");
+    }
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        port = freePorts();
+        NodeIdentity identity = NodeIdentity.generate();
+        NodeStore store = new NodeStore(new LocalDisk(), directory.resolve("corosync.conf"));
+        before = Revision.first(
+                InitialConfiguration.create("test", new UUID(0, 0), "a", List.of(ADDRESS)),
+                Bytes.of("key"),
+                new Member(1, identity.fingerprint(), Member.Role.VOTER),
+                port);
+        host = new SimulatedHost(store, () -> Set.of(1));
+        node = new ManagedNode(
+                store,
+                NodeState.initial(
+                        new NodeState.Local(1, directory.resolve("key").toString(), new Bytes(identity.encode())),
+                        before),
+                host);
+        node.start();
+        node.awaitCatchUp(LONG);
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private Revision join(JoinToken token, String name, String address) throws ClusterException {
+        try (JoinClient client = new JoinClient(ADDRESS, port, token, NodeIdentity.generate())) {
+            assertEquals(
+                    Bytes.EMPTY,
+                    client.request(JoinRequest.Kind.PREVIEW, name, List.of(address), "")
+                            .granted()
+                            .key());
+            return client.request(JoinRequest.Kind.JOIN, name, List.of(address), "")
+                    .granted();
+        }
+    }
+
+    private boolean isOpen() {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port + 1)) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private void awaitClosed() {
+        assertTrue(NodeServices.poll(LONG, Duration.ofMillis(10), () -> !isOpen()));
+    }
+
+    @Test
+    void listensOnlyWhileATokenIsValid() throws Exception {
+        assertFalse(isOpen());
+        JoinToken token = JoinToken.parse(" " + node.issueToken(LONG).text().toUpperCase(Locale.ROOT) + "\r\n");
+        assertEquals(before.key(), join(token, "b", "127.0.0.2").key());
+        awaitClosed();
+        JoinToken brief = node.issueToken(Duration.ofMillis(200));
+        awaitClosed();
+        Failures.expect("may have expired or been used", () -> join(brief, "c", "127.0.0.3"));
+    }
+
+    @Test
+    void badTokensAndDuplicatesChangeNothing() throws Exception {
+        JoinToken token = node.issueToken(LONG);
+        Failures.expect("malformed", () -> JoinToken.parse(token.text().substring(0, 70)));
+        Failures.expect(
+                "token is wrong",
+                () -> join(new JoinToken(token.fingerprint(), new Bytes(new byte[16])), "b", "127.0.0.2"));
+        Failures.expect(
+                "did not issue this token",
+                () -> join(new JoinToken("0".repeat(40), token.secret()), "b", "127.0.0.2"));
+        Failures.expect("has expired", () -> join(node.issueToken(Duration.ZERO), "b", "127.0.0.2"));
+        Failures.expect("already has a node named a", () -> join(token, "A", "127.0.0.2"));
+        Failures.expect("already belongs to node a", () -> join(token, "b", ADDRESS));
+        assertEquals(before, node.participant().committed());
+
+        node.issueToken(LONG);
+        Revision joined = join(token, "b", "127.0.0.2");
+        Failures.expect("already been used", () -> join(token, "c", "127.0.0.3"));
+        assertEquals(joined, node.participant().committed());
+    }
+
+    @Test
+    void secondOfTwoConcurrentJoinsFailsAndKeepsItsToken() throws Exception {
+        JoinToken first = node.issueToken(LONG);
+        JoinToken second = node.issueToken(LONG);
+        CountDownLatch isValidating = new CountDownLatch(1);
+        CompletableFuture<Boolean> mayContinue = new CompletableFuture<>();
+        host.duringValidation = () -> {
+            isValidating.countDown();
+            mayContinue.join();
+        };
+        FutureTask<Revision> running = new FutureTask<>(() -> join(first, "b", "127.0.0.2"));
+        DaemonThreads.start("join", running);
+        isValidating.await();
+        Failures.expect("Another change is in progress", () -> join(second, "c", "127.0.0.3"));
+        Failures.expect("already been used", () -> join(first, "c", "127.0.0.3"));
+        mayContinue.complete(true);
+        assertEquals(List.of(1, 2), running.get().nodeIds());
+        assertEquals(List.of(1, 2, 3), join(second, "c", "127.0.0.3").nodeIds());
+    }
+
+    @Test
+    void memberPortRejectsEveryRequestOfANonMember() throws Exception {
+        NodeIdentity other = NodeIdentity.generate();
+        for (Request.Kind kind : Request.Kind.values()) {
+            try (Connection connection = Connection.open(
+                    ADDRESS, port, other, before.members().get(0).fingerprint())) {
+                Request request = new Request(kind, 0, 1, before.numbered(2, 2), ChangeOptions.NONE);
+                assertEquals(Reply.unknownSender(1), connection.exchange(request, Reply::read, LONG));
+            }
+        }
+        assertEquals(before, node.participant().committed());
+        assertFalse(host.isStopped);
+    }
+}
