@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The caller's working directory, which the shell client passes in a session variable. */
 public final class CallerDirectory {
-    private static final String VARIABLE = "tool_directory";
+    public static final String VARIABLE = "tool_directory";
 
     private CallerDirectory() {}
 

@@ -3,6 +3,7 @@ package carousel.text.command;
 import carousel.text.Printable;
 import carousel.text.command.CommandSyntax.Option;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,15 @@ public final class CommandLine {
             line.selectForm();
         }
         return line;
+    }
+
+    /** Parses arguments that end in free text, which begins at an index and may contain words with a leading dash. */
+    public static CommandLine parseWithText(String help, int textIndex, String... arguments) throws CommandFailure {
+        List<String> words = new ArrayList<>(Arrays.asList(arguments));
+        if (words.size() > textIndex && !"--help".equals(words.get(textIndex)) && !"-h".equals(words.get(textIndex))) {
+            words.add(textIndex, "--");
+        }
+        return parse(help, words.toArray(String[]::new));
     }
 
     private void readOptions(List<String> arguments) throws CommandFailure {

@@ -5,8 +5,10 @@ import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.config.ConfigurationProblem;
 import carousel.shell.internal.command.Responses;
+import carousel.shell.internal.command.Usage;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.felix.service.command.Descriptor;
@@ -42,8 +44,12 @@ public final class ControlCommands {
         return service;
     }
 
-    @Descriptor("Reloads corosync.conf on all nodes, like corosync-cfgtool -R, and prints the changes on this node.")
-    public String reload() throws CommandFailure, InterruptedException {
+    @Descriptor(Usage.RELOAD)
+    public String reload(String[] arguments) throws CommandFailure, InterruptedException {
+        CommandLine line = CommandLine.parse(Usage.RELOAD, arguments);
+        if (line.isHelp()) {
+            return Usage.RELOAD;
+        }
         ReloadResult result = Responses.await(
                 cfg().reload(),
                 Responses.RELOAD_TIMEOUT_SECONDS,
@@ -65,24 +71,26 @@ public final class ControlCommands {
         return String.join("\n", lines);
     }
 
-    @Descriptor("NODEID [REASON...]: makes a node exit immediately, without leaving the ring (corosync-cfgtool -k)")
-    public String kill(
-            @Descriptor("the node id") int nodeId, @Descriptor("the reason, which that node logs") String[] reason)
-            throws CommandFailure, InterruptedException {
-        String text = reason.length == 0 ? "killed by administrator" : String.join(" ", reason);
-        Responses.await(cfg().killNode(nodeId, text), TIMEOUT_MESSAGE);
+    @Descriptor(Usage.KILL)
+    public String kill(String[] arguments) throws CommandFailure, InterruptedException {
+        CommandLine line = CommandLine.parseWithText(Usage.KILL, 1, arguments);
+        if (line.isHelp()) {
+            return Usage.KILL;
+        }
+        long nodeId = line.parseNumber("NODEID", line.operands().get(0), 1, 0xffff_ffffL);
+        List<String> reason = line.operands().subList(1, line.operands().size());
+        String text = reason.isEmpty() ? "killed by administrator" : String.join(" ", reason);
+        Responses.await(cfg().killNode((int) nodeId, text), TIMEOUT_MESSAGE);
         return "Sent the kill request to node " + nodeId + ".";
     }
 
-    @Descriptor(
-            "[--force]: shuts down this node. Clients such as Pacemaker can veto the shutdown; --force skips the vote.")
-    public String shutdown(@Descriptor("--force does not ask the clients") String[] options)
-            throws CommandFailure, InterruptedException {
-        boolean force = options.length == 1 && options[0].equals("--force");
-        if (options.length > 0 && !force) {
-            throw new CommandFailure("shutdown: unexpected argument \"" + Printable.of(String.join(" ", options))
-                    + "\"; the only option is --force");
+    @Descriptor(Usage.SHUTDOWN)
+    public String shutdown(String[] arguments) throws CommandFailure, InterruptedException {
+        CommandLine line = CommandLine.parse(Usage.SHUTDOWN, arguments);
+        if (line.isHelp()) {
+            return Usage.SHUTDOWN;
         }
+        boolean force = line.has("--force");
         Responses.await(cfg().tryShutdown(force ? ShutdownMode.IMMEDIATE : ShutdownMode.REQUEST), TIMEOUT_MESSAGE);
         return "The node is shutting down.";
     }

@@ -1,6 +1,8 @@
 package carousel.shell.internal.command;
 
+import carousel.api.os.FileErrors;
 import carousel.text.command.CommandFailure;
+import java.nio.file.FileSystemException;
 import java.util.concurrent.ExecutionException;
 
 /** Converts failures to error messages. */
@@ -12,6 +14,9 @@ public final class Messages {
         Throwable cause = failure;
         while (cause instanceof ExecutionException && cause.getCause() != null) {
             cause = cause.getCause();
+        }
+        if (cause instanceof FileSystemException file && file.getReason() == null) {
+            return file.getFile() + ": " + FileErrors.reason(file);
         }
         String message = cause.getMessage();
         if (message == null || message.isBlank()) {

@@ -1,271 +1,291 @@
 package carousel.shell.internal.command;
 
-/** The help texts of the commands. */
+/**
+ * The help texts of the node's commands, in the format of {@link carousel.text.command.CommandSyntax}. The tools that
+ * replace Corosync's pass their options to {@link carousel.text.command.Getopt} directly, because their order matters.
+ */
 public final class Usage {
     public static final String CMAPCTL = """
-            usage:  cmapctl [-b] [-DdghsqTt] [-C what] [-p filename] [-m map] [--json] [params...]
+            Reads and writes cmap keys, like corosync-cmapctl.
 
-                -b show binary values
+            Usage:
+              cmapctl [OPTIONS] [CMAP_KEY...]   Print all keys, or those with these prefixes.
+              cmapctl [-s] CMAP_KEY TYPE VALUE  With -s, set a key.
 
-                -m select map to use
-                      The default map is 'icmap', which contains the configuration and the node's runtime state.
-                      The map 'stats' contains statistics of the ring, links and connections.
+            TYPE is i8, u8, i16, u16, i32, u32, i64, u64, flt, dbl, str or bin. For bin, VALUE is a file name,
+            or - for standard input. Each line of the file for -p is "KEY TYPE VALUE" to set a key, "^KEY" to
+            delete it, or "^^PREFIX" to delete all keys with a prefix.
 
-                --json print one JSON object; when tracking changes, print one object per line
-
-            Set key:
-                cmapctl -s key_name type value
-
-                where type is one of ([i|u][8|16|32|64] | flt | dbl | str | bin)
-                for bin, value is file name (or - for stdin)
-
-            Clear stats:
-                cmapctl -C [knet|ipc|totem|schedmiss|all]
-                The 'stats' map is implied
-
-            Load settings from a file:
-                cmapctl -p filename
-
-                the format of the file is:
-                [^[^]]<key_name>[ <type> <value>]
-                Keys prefixed with single caret ('^') are deleted (see -d).
-                Keys (actually prefixes) prefixed with double caret ('^^') are deleted by prefix (see -D).
-                <type> and <value> are optional (not checked) in above cases.
-                Other keys are set (see -s) so both <type> and <value> are required.
-
-            Delete key:
-                cmapctl -d key_name...
-
-            Delete multiple keys with prefix:
-                cmapctl -D key_prefix...
-
-            Get key:
-                cmapctl [-b] -g key_name...
-
-            Quiet mode, values only:
-                cmapctl [-b] -q -g key_name...
-
-            Display all keys:
-                cmapctl [-b]
-
-            Display keys with prefix key_name:
-                cmapctl [-b] key_name...
-
-            Track changes on keys with key_name:
-                cmapctl [-b] -t key_name
-
-            Track changes on keys with key prefix:
-                cmapctl [-b] -T key_prefix
+            Options:
+              -g              Print the given keys.
+              -s              Set a key.
+              -d              Delete the given keys.
+              -D              Delete all keys with the given prefixes.
+              -t              Track the changes of a key.
+              -T              Track the changes of all keys with a prefix.
+              -p FILE         Set and delete the keys that a file lists.
+              -m icmap|stats  Select the configuration and runtime state (default), or the statistics.
+              -C knet|ipc|totem|schedmiss|all
+                              Reset statistics. This implies -m stats.
+              -b              Show binary values.
+              -q              With -g, print only the values.
+              --json          Print JSON; when tracking, one object per line.
 
             Examples:
-                cmapctl totem. nodelist.
-                cmapctl -s totem.token u32 5000
-                cmapctl -m stats -t stats.srp.mcast_tx
-                cmapctl -m stats --json stats.knet.""";
+              cmapctl totem. nodelist.
+              cmapctl -s totem.token u32 5000
+              cmapctl -m stats -t stats.srp.mcast_tx
+              cmapctl -m stats --json stats.knet.""";
 
     public static final String CFGTOOL = """
-            cfgtool [[-i <interface ip>] [-b] -s] [-n] [-R] [-L] [-k nodeid] [-a nodeid] [-h] [-H [--force]] [--json]
+            Shows links, reloads the configuration or stops nodes, like corosync-cfgtool.
 
-            A tool for displaying and configuring active parameters of the node.
-            options:
-            	-i	Accepted and ignored, as by corosync-cfgtool.
-            	-s	Displays the status of the current links on this node.
-            	-n	Displays the status of the connected nodes and their links.
-            	-b	Displays the brief status of the current links on this node when used with -s.
-            	-R	Tell all nodes in this cluster to reload corosync.conf.
-            	-L	Tell this node to reopen all logging files.
-            	-k	Kill a node identified by node id.
-            	-a	Display the IP address(es) of a node
-            	-h	Print basic usage.
-            	-H	Shutdown this node cleanly.
-            		--force will shut it down regardless of vetos
-            	--json	With -s, -n, -a and -R: print one JSON object instead of lines.
+            Usage:
+              cfgtool [OPTIONS]
+
+            Options:
+              -s, --status          Show the status of this node's links.
+              -b, --brief           With -s, show a brief status.
+              -n, --nodes           Show the connected nodes and their links.
+              -a, --address NODEID  Show the IP addresses of a node.
+              -R, --reload          Make all nodes reload corosync.conf.
+              -L, --reopen          Reopen this node's log files.
+              -k, --kill NODEID     Make a node exit immediately.
+              -H, --shutdown        Shut down this node cleanly.
+              --force               With -H, ignore the vetoes of clients.
+              -i, --if ADDRESS      Accepted and ignored, as by corosync-cfgtool.
+              --json                With -s, -n, -a and -R, print JSON.
 
             Examples:
-                cfgtool -s
-                cfgtool -n --json
-                cfgtool -R""";
+              cfgtool -s
+              cfgtool -n --json
+              cfgtool -R""";
 
     public static final String CPGTOOL = """
-            cpgtool [-n] [-d <delimiter>] [-e] [-h] [--json]
+            Lists the process groups and their members, like corosync-cpgtool.
 
-            A tool for listing process groups and their members.
-            options:
-            	-n	only display all existing group names
-            	-d	delimiter between fields
-            	-e	don't escape unprintable characters in group name
-            	-h	display this help
-            	--json	print one JSON object instead of lines
+            Usage:
+              cpgtool [OPTIONS]
+
+            Options:
+              -n            Print only the names of the groups.
+              -d DELIMITER  Separate the fields with this character.
+              -e            Do not escape unprintable characters in group names.
+              --json        Print JSON.
 
             Examples:
-                cpgtool
-                cpgtool -d:
-                cpgtool --json""";
+              cpgtool
+              cpgtool -d:
+              cpgtool --json""";
 
     public static final String QUORUMTOOL = """
-            usage:
-            quorumtool <options>
+            Shows quorum and changes votes, like corosync-quorumtool.
 
-              options:
+            Usage:
+              quorumtool [OPTIONS]
 
-              -s             show quorum status; exits with 0 if quorate and with 2 if not
-              -m             show quorum status after each change
-              -a             show all names or addresses for each node
-              -l             list nodes
-              -p             when used with -s or -l, generates machine parsable output
-              -v <votes>     change the number of votes for a node (*)
-              -n <nodeid>    optional nodeid of node for -v
-              -e <expected>  change expected votes for the cluster (*)
-              -H             show nodeids in hexadecimal rather than decimal
-              -i             show node IP addresses instead of the resolved name
-              -o <a|n|i>     order by [a] IP address (default), [n] name, [i] nodeid
-              -f             forcefully unregister a quorum device *DANGEROUS* (*)
-              -h             show this help text
-              -V             show version and exit
-              --json         with -s and -l: print one JSON object; with -m: one object per line
+            -v, -e and -f work only if votequorum is the quorum provider.
 
-              (*) Starred items only work if votequorum is the quorum provider
+            Options:
+              -s         Show the quorum status. Exits with 0 if quorate, and with 2 if not.
+              -m         Show the quorum status after each change.
+              -l         List the nodes.
+              -a         Show all names or addresses of each node.
+              -p         With -s or -l, print machine-readable output.
+              -H         Show node ids in hexadecimal.
+              -i         Show IP addresses instead of names.
+              -o a|n|i   Order the nodes by address (default), name or id.
+              -v VOTES   Change the votes of a node.
+              -n NODEID  Select the node for -v (default: this node).
+              -e VOTES   Change the expected votes of the cluster.
+              -f         Unregister the quorum device by force. This is dangerous.
+              -V         Show the version.
+              --json     With -s and -l, print JSON; with -m, one object per line.
 
-              Examples:
-                quorumtool
-                quorumtool -l -o n
-                quorumtool -e 3
-                quorumtool -m --json""";
+            Examples:
+              quorumtool
+              quorumtool -l -o n
+              quorumtool -e 3
+              quorumtool -m --json""";
 
     public static final String KEYGEN = """
-            keygen [-k <keyfile>] [-r <randomfile>] [-s <size>] [-l] [-h]
+            Generates a cluster key, like corosync-keygen.
 
-            Generates the cluster key for totem.crypto_cipher and totem.crypto_hash. Only the owner can read the file.
-            Copy the same key to every node.
-            options:
-            	-k, --key-file=<file>	write to this file instead of /etc/corosync/authkey
-            	-r, --random-file=<file>	read random bytes from this file instead of /dev/urandom
-            	-s, --size=<bytes>	length of the key, 128 to 4096, default 256
-            	-l, --less-secure	not used, kept only for compatibility
-            	-h, --help	display this help
+            Usage:
+              keygen [OPTIONS]
 
-            Exit status: 1 usage error or unreadable random source, 2 cannot create the file,
-            3 cannot set its permissions, 4 cannot write it, 5 cannot close it.
+            The key is for totem.crypto_cipher and totem.crypto_hash. Only the owner can read the file. Copy
+            the same key to every node.
+
+            Exit status: 1 usage error or unreadable random source, 2 cannot create the file, 3 cannot set its
+            permissions, 4 cannot write it, 5 cannot close it.
+
+            Options:
+              -k, --key-file FILE     Write to this file (default: /etc/corosync/authkey).
+              -r, --random-file FILE  Read the random bytes from this file (default: /dev/urandom).
+              -s, --size BYTES        Set the length of the key, 128 to 4096 (default: 256).
+              -l, --less-secure       Accepted and ignored, as by corosync-keygen.
 
             Examples:
-                keygen
-                keygen -s 1024 -k /tmp/authkey""";
+              keygen
+              keygen -s 1024 -k /tmp/authkey""";
 
     public static final String RING = """
-            ring [--json] [-h]
             Shows the ring's state, id, members and counters, as seen by this node.
 
-            options:
-                --json  print one JSON object instead of lines
-                -h      display this help
+            Usage:
+              ring
+
+            Options:
+              --json  Print JSON.
 
             Examples:
-                ring
-                ring --json""";
+              ring --json""";
 
     public static final String LINKS = """
-            links [--json] [-h] [NODE|NODE/LINK...]
-            Shows each link's addresses, state, latency, MTU, data traffic, and how often it came up and went down.
+            Shows the addresses, state, latency, MTU and traffic of each link.
 
-            options:
-                NODE         show only the links to this node, given by id or name
-                NODE/LINK    show only the link with this number to that node
-                --json       print one JSON object instead of a table
-                -h           display this help
+            Usage:
+              links [NODE[/LINK]...]
+
+            NODE is an id or a name, and selects the links to that node. LINK selects one by its number.
+
+            Options:
+              --json  Print JSON.
 
             Examples:
-                links
-                links node2
-                links node2/0 3/1 --json""";
+              links
+              links node2
+              links node2/0 3/1 --json""";
 
     public static final String PROVIDERS = """
-            providers [--json] [-h]
-            Lists the transports, compression models, crypto models and cluster services with their bundles,
-            and shows which are in use.
+            Lists the transports, crypto and compression models, and cluster services.
 
-            options:
-                --json  print one JSON object instead of a table
-                -h      display this help
+            Usage:
+              providers
+
+            It shows their bundles and which are in use, followed by the deployed bundles.
+
+            Options:
+              --json  Print JSON.
 
             Examples:
-                providers
-                providers --json""";
+              providers --json""";
 
     public static final String SERVICES = """
-            services [--json] [-h]
-            Lists the cluster services with their id, name, description, bundle and state:
-                attached        the service is running in the node
-                standing by     another service has the same id; this one takes over when that one stops
-                not attached    the configuration does not use the service, or it failed
-                no service      its bundle is stopped, or one of its dependencies is missing
+            Lists the cluster services with their ids, bundles and states.
 
-            options:
-                --json  print one JSON object instead of a table
-                -h      display this help
+            Usage:
+              services
 
-            Examples:
-                services
-                services --json""";
+            States:
+              attached      The service is running in the node.
+              standing by   Another service has the same id. This one takes over when that one stops.
+              not attached  The configuration does not use the service, or it failed.
+              no service    Its bundle is stopped, or one of its dependencies is missing.
 
-    public static final String SAM = """
-            sam [--json] [-h]
-            sam start|stop|fail NAME
-            Lists the supervised applications, or starts or stops one. "fail" kills an application and marks
-            it as failed.
-
-            options:
-                --json  print one JSON object instead of a table
-                -h      display this help
+            Options:
+              --json  Print JSON.
 
             Examples:
-                sam
-                sam stop savings""";
+              services --json""";
 
     public static final String DOCTOR = """
-            doctor [--json] [-h]
+            Diagnoses the connectivity between the nodes, and names faulty nodes and links.
 
-            Diagnoses the connectivity between the nodes, and names faulty nodes and links. Works without quorum.
-            Exits with 0 if it finds no fault, and with 2 if it finds one.
+            Usage:
+              doctor
 
-            options:
-                --json  print one JSON object instead of text
-                -h      display this help
+            Works without quorum. Exits with 0 if it finds no fault, and with 2 if it finds one.
+
+            Options:
+              --json  Print JSON.
 
             Examples:
-                doctor
-                doctor --json""";
+              doctor --json""";
 
     public static final String QUARANTINE = """
-            quarantine [--json] [-h]
-            quarantine release NODE|all
+            Lists or releases the nodes that are kept out of the ring as flapping or slow.
 
-            Lists the nodes that stay out of the ring because they were flapping or slow, or releases one of them
-            early. NODE is an id or a name.
+            Usage:
+              quarantine                   List the quarantined nodes.
+              quarantine release NODE|all  Release a node early. NODE is an id or a name.
 
-            options:
-                --json  print one JSON object instead of a table
-                -h      display this help
+            Options:
+              --json  Print JSON.
 
             Examples:
-                quarantine
-                quarantine release node3""";
+              quarantine release node3""";
 
     public static final String WATCH = """
-            watch [--interval SECONDS] [--count N] [--json] [-h]
-            Shows the ring, members, quorum, message rates and links continuously. On a terminal, the page is
-            redrawn at each interval and whenever a member, a link or quorum changes; press any key to exit.
-            Otherwise, one page is printed per interval.
+            Shows the ring, members, quorum, message rates and links continuously.
 
-            options:
-                --interval SECONDS  time between updates, 0.1 to 3600, default 1
-                --count N           exit after N intervals; by default, run until interrupted
-                --json              print a line of JSON for each interval, with counters instead of rates
-                -h                  display this help
+            Usage:
+              watch [OPTIONS]
+
+            On a terminal, the page is redrawn at each interval and whenever a member, a link or quorum
+            changes. Press any key to exit. Otherwise, one page is printed per interval.
+
+            Options:
+              -i, --interval SECONDS  Set the time between updates, 0.1 to 3600 (default: 1).
+              -c, --count COUNT       Exit after this number of intervals.
+              --json                  Print a line of JSON per interval, with counters instead of rates.
 
             Examples:
-                watch
-                watch --interval 10 --count 6
-                watch --json --count 1""";
+              watch
+              watch --interval 10 --count 6
+              watch --json --count 1""";
+
+    public static final String CPG = """
+            Lists, joins and watches process groups, and sends messages to them.
+
+            Usage:
+              cpg [groups] [--json]             List the groups.
+              cpg members GROUP [--json]        List the members of a group.
+              cpg join|leave GROUP              Join or leave a group.
+              cpg send GROUP TEXT...            Send a message.
+              cpg watch GROUP [COUNT] [--json]  Print messages and membership changes, up to COUNT messages.
+
+            Options:
+              --json  Print JSON; for watch, one object per line.
+
+            Examples:
+              cpg watch chat
+              cpg send chat hello""";
+
+    public static final String RELOAD = """
+            Reloads corosync.conf on all nodes, and prints the changes on this node.
+
+            Usage:
+              reload
+
+            Examples:
+              reload""";
+
+    public static final String KILL = """
+            Makes a node exit immediately, without leaving the ring cleanly.
+
+            Usage:
+              kill NODEID [REASON...]
+
+            That node logs the reason.
+
+            Examples:
+              kill 3 its disk is failing""";
+
+    public static final String SHUTDOWN = """
+            Shuts down this node cleanly.
+
+            Usage:
+              shutdown [--force]
+
+            Clients such as Pacemaker can veto the shutdown.
+
+            Options:
+              --force  Do not ask the clients.
+
+            Examples:
+              shutdown""";
 
     private Usage() {}
 }

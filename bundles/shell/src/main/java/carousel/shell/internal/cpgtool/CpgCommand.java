@@ -4,10 +4,13 @@ import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.shell.internal.command.Responses;
+import carousel.shell.internal.command.Usage;
+import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.TextTable;
 import carousel.text.command.CommandFailure;
-import java.util.Arrays;
+import carousel.text.command.CommandLine;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
@@ -29,7 +32,6 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         service = {CpgCommand.class, GroupNames.class},
         property = {"osgi.command.scope=carousel", "osgi.command.function=cpg"})
 public final class CpgCommand implements GroupNames {
-    public static final List<String> SUB_COMMANDS = List.of("groups", "members", "join", "leave", "send", "watch");
 
     private static final String TIMEOUT_MESSAGE =
             "The ring did not respond within " + Responses.TIMEOUT_SECONDS + " seconds.";
@@ -67,53 +69,44 @@ public final class CpgCommand implements GroupNames {
         }
     }
 
-    @Descriptor("lists the process groups")
-    public String cpg() throws CommandFailure, InterruptedException {
-        return groups();
-    }
-
-    @Descriptor("groups | members GROUP | join GROUP | leave GROUP | send GROUP TEXT... | watch GROUP [COUNT]:"
-            + " lists, joins or leaves process groups, sends a message, or prints messages and membership changes")
-    public @Nullable String cpg(
-            @Descriptor("sub-command") String subCommand, @Descriptor("its arguments") String[] arguments)
-            throws CommandFailure, InterruptedException {
-        String usage = switch (subCommand) {
-            case "groups" -> arguments.length == 0 ? null : "";
-            case "members", "join", "leave" -> arguments.length == 1 ? null : " GROUP";
-            case "send" -> arguments.length >= 2 ? null : " GROUP TEXT...";
-            case "watch" -> arguments.length == 1 || arguments.length == 2 ? null : " GROUP [COUNT]";
-            default ->
-                throw new CommandFailure("Unknown sub-command " + Printable.of(subCommand)
-                        + " of carousel:cpg. Use one of: " + String.join(", ", SUB_COMMANDS) + ".");
-        };
-        if (usage != null) {
-            throw new CommandFailure("Usage: carousel:cpg " + subCommand + usage);
+    @Descriptor(Usage.CPG)
+    public @Nullable String cpg(String... arguments) throws CommandFailure, InterruptedException {
+        boolean isSend = arguments.length > 0 && "send".equals(arguments[0]);
+        CommandLine line =
+                isSend ? CommandLine.parseWithText(Usage.CPG, 2, arguments) : CommandLine.parse(Usage.CPG, arguments);
+        if (line.isHelp()) {
+            return Usage.CPG;
         }
-        return switch (subCommand) {
-            case "members" -> members(arguments[0]);
-            case "join" -> sessions().join(arguments[0]);
-            case "leave" -> sessions().leave(arguments[0]);
+        List<String> operands = line.operands();
+        return switch (line.subcommand()) {
+            case "members" -> members(operands.get(0), line.isJson());
+            case "join" -> sessions().join(operands.get(0));
+            case "leave" -> sessions().leave(operands.get(0));
             case "send" -> {
-                sessions()
-                        .send(
-                                arguments[0],
-                                String.join(" ", Arrays.asList(arguments).subList(1, arguments.length)));
+                sessions().send(operands.get(0), String.join(" ", operands.subList(1, operands.size())));
                 yield null;
             }
             case "watch" -> {
-                long count = arguments.length == 2 ? count(arguments[1]) : Long.MAX_VALUE;
-                new GroupWatch(sessions().cpg(), arguments[0], count).run(System.out);
+                long count = operands.size() == 2
+                        ? line.parseNumber("COUNT", operands.get(1), 1, Long.MAX_VALUE)
+                        : Long.MAX_VALUE;
+                new GroupWatch(sessions().cpg(), operands.get(0), count, line.isJson()).run(System.out);
                 yield null;
             }
-            default -> groups();
+            default -> line.isJson() ? groupsJson() : groups();
         };
     }
 
-    private static long count(String text) throws CommandFailure {
-        if (text.matches("[1-9][0-9]{0,17}")) {
-            return Long.parseLong(text);
-        }
-        throw new CommandFailure("Invalid message count " + Printable.of(text) + ": expected a positive number.");
+    private String groupsJson() throws CommandFailure, InterruptedException {
+        List<JsonObject> groups = new ArrayList<>();
+        all().forEach((name, members) -> groups.add(json(name.toString(), members)));
+        return new JsonObject().with("groups", groups).text();
+    }
+
+    private static JsonObject json(String group, List<GroupMember> members) {
+        return new JsonObject()
+                .with("name", group)
+                .with("members", members.stream().map(GroupWatch::json).toList());
     }
 
     private GroupSessions sessions() throws CommandFailure {
@@ -141,10 +134,13 @@ public final class CpgCommand implements GroupNames {
         return table.toString();
     }
 
-    private String members(String group) throws CommandFailure, InterruptedException {
+    private String members(String group, boolean isJson) throws CommandFailure, InterruptedException {
         List<GroupMember> members = Responses.await(sessions().cpg().members(group), TIMEOUT_MESSAGE);
         if (members.isEmpty()) {
             throw new CommandFailure("There is no group " + Printable.of(group) + ".");
+        }
+        if (isJson) {
+            return json(group, members).text();
         }
         TextTable table = new TextTable("NODE", "PROCESS");
         members.forEach(member ->

@@ -7,6 +7,7 @@ import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.totem.RingId;
 import carousel.shell.internal.command.Responses;
+import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
@@ -32,11 +33,13 @@ final class GroupWatch implements GroupListener {
     private final Cpg cpg;
     private final String group;
     private final long count;
+    private final boolean isJson;
     private final BlockingQueue<Line> lines = new ArrayBlockingQueue<>(MAX_QUEUED_LINES);
     private final AtomicLong dropped = new AtomicLong();
 
     /** Creates a watch that stops after {@code count} messages. */
-    GroupWatch(Cpg cpg, String group, long count) {
+    GroupWatch(Cpg cpg, String group, long count, boolean isJson) {
+        this.isJson = isJson;
         this.cpg = cpg;
         this.group = group;
         this.count = count;
@@ -54,7 +57,11 @@ final class GroupWatch implements GroupListener {
                 }
                 long lost = dropped.getAndSet(0);
                 if (lost > 0) {
-                    ToolOutput.print(out, "(" + lost + " lines were dropped because the terminal is too slow)");
+                    ToolOutput.print(
+                            out,
+                            isJson
+                                    ? event("dropped").with("lines", lost).line()
+                                    : "(" + lost + " lines were dropped because the terminal is too slow)");
                 }
                 ToolOutput.print(out, line.text);
                 seen += line.message ? 1 : 0;
@@ -71,7 +78,15 @@ final class GroupWatch implements GroupListener {
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
         String text = StandardCharsets.UTF_8.decode(message.duplicate()).toString();
-        offer(new Line("message from " + sender + ": " + Printable.of(text), true, null));
+        offer(new Line(
+                isJson
+                        ? event("message")
+                                .with("sender", json(sender))
+                                .with("text", text)
+                                .line()
+                        : "message from " + sender + ": " + Printable.of(text),
+                true,
+                null));
     }
 
     @Override
@@ -79,7 +94,27 @@ final class GroupWatch implements GroupListener {
         StringBuilder text = new StringBuilder("members " + members(change.members()));
         change.joined().forEach(joined -> text.append(", joined ").append(changed(joined)));
         change.left().forEach(left -> text.append(", left ").append(changed(left)));
-        offer(new Line(text.toString(), false, null));
+        JsonObject event = event("members")
+                .with("members", change.members().stream().map(GroupWatch::json).toList())
+                .with("joined", changesJson(change.joined()))
+                .with("left", changesJson(change.left()));
+        offer(new Line(isJson ? event.line() : text.toString(), false, null));
+    }
+
+    private static JsonObject event(String kind) {
+        return new JsonObject().with("event", kind);
+    }
+
+    static JsonObject json(GroupMember member) {
+        return new JsonObject()
+                .withNode("node_id", member.nodeId())
+                .with("process_id", Integer.toUnsignedLong(member.processId()));
+    }
+
+    private static List<JsonObject> changesJson(List<GroupChange.Changed> changes) {
+        return changes.stream()
+                .map(change -> json(change.member()).with("reason", change.reason()))
+                .toList();
     }
 
     private static String members(List<GroupMember> members) {
@@ -95,7 +130,10 @@ final class GroupWatch implements GroupListener {
     @Override
     public void ringChanged(RingId ring, List<Integer> members) {
         String nodes = members.stream().map(Integer::toUnsignedString).collect(Collectors.joining(" "));
-        offer(new Line("ring " + ring + " of nodes " + nodes, false, null));
+        JsonObject event = event("ring")
+                .with("ring_id", ring)
+                .with("nodes", members.stream().map(Integer::toUnsignedLong).toList());
+        offer(new Line(isJson ? event.line() : "ring " + ring + " of nodes " + nodes, false, null));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package carousel.shell.internal.server;
 
-import java.util.Arrays;
+import carousel.shell.internal.bundle.Bundles;
 import org.apache.felix.service.command.Converter;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -10,7 +10,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
 /**
- * Lets Gogo's own commands, such as {@code felix:stop}, accept a bundle id or symbolic name. A name selects the highest
+ * Lets any command with a parameter of the type {@link Bundle} accept a bundle id or symbolic name. A name selects the highest
  * version.
  */
 @Component(
@@ -29,15 +29,7 @@ public final class BundleConverter implements Converter {
         if (desiredType != Bundle.class || !(in instanceof CharSequence || in instanceof Number)) {
             return null;
         }
-        String argument = in.toString();
-        return argument.matches("[0-9]{1,18}") ? context.getBundle(Long.parseLong(argument)) : byName(argument);
-    }
-
-    private @Nullable Bundle byName(String name) {
-        return Arrays.stream(context.getBundles())
-                .filter(bundle -> name.equals(bundle.getSymbolicName()))
-                .max((one, other) -> one.getVersion().compareTo(other.getVersion()))
-                .orElse(null);
+        return new Bundles(context).find(in.toString()).orElse(null);
     }
 
     /** Leaves the formatting of bundles to Gogo. */

@@ -12,6 +12,9 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 /** Starts the on-demand bundles that a command line names, before any shell session of the node runs it. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class CommandDemand implements CommandSessionListener {
+    /** Words that must not start a bundle: the caller's directory, --help, and what a diagnosis or search looks for. */
+    private static final String IGNORED = "^tool_directory=.*|--help|(^|\\|)\\s*((bundle:)?(diag|list)|grep)\\s[^|(]*";
+
     /** Null if another application hosts the node. All bundles have started then. */
     @Reference(target = "(carousel.demand=wait)", cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable Consumer<String> demand;
@@ -20,7 +23,7 @@ public final class CommandDemand implements CommandSessionListener {
     public void beforeExecute(CommandSession session, CharSequence command) {
         Consumer<String> launcher = demand;
         if (launcher != null) {
-            launcher.accept(command.toString());
+            launcher.accept(command.toString().replaceAll(IGNORED, ""));
         }
     }
 

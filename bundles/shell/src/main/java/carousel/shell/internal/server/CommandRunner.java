@@ -1,17 +1,21 @@
 package carousel.shell.internal.server;
 
 import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.interpreter.Commands;
+import carousel.shell.internal.interpreter.Interpreter;
 import carousel.text.ShellFrame;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ExitStatus;
+import carousel.text.command.ToolOutput;
 import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import org.apache.felix.gogo.runtime.CommandNotFoundException;
+import java.util.function.Supplier;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
-import org.apache.felix.service.command.Converter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +31,7 @@ final class CommandRunner implements Runnable {
     private static final int MAX_QUEUED_LINES = 64;
 
     private final CommandProcessor processor;
+    private final Supplier<Commands> commands;
     private final FrameWriter writer;
     private final BlockingQueue<String> lines = new ArrayBlockingQueue<>(MAX_QUEUED_LINES);
     private final Object lock = new Object();
@@ -46,7 +51,8 @@ final class CommandRunner implements Runnable {
     private long interruptedLine;
     private volatile boolean closed;
 
-    CommandRunner(CommandProcessor processor, FrameWriter writer) {
+    CommandRunner(CommandProcessor processor, Supplier<Commands> commands, FrameWriter writer) {
+        this.commands = commands;
         this.processor = processor;
         this.writer = writer;
         this.out = writer.stream(ShellFrame.OUTPUT);
@@ -94,13 +100,11 @@ final class CommandRunner implements Runnable {
             executing = Thread.currentThread();
         }
         Throwable failure = null;
-        CharSequence formatted = null;
         try {
-            Object result = session.execute(line);
-            session.put("_", result);
-            if (result != null) {
-                formatted = session.format(result, Converter.INSPECT);
-            }
+            ToolOutput output = new ToolOutput(
+                    new PrintStream(out, false, StandardCharsets.UTF_8),
+                    new PrintStream(err, false, StandardCharsets.UTF_8));
+            new Interpreter(commands.get()).run(session, line, output);
         } catch (Exception | LinkageError | StackOverflowError e) {
             failure = e;
         }
@@ -118,23 +122,7 @@ final class CommandRunner implements Runnable {
         if (wasInterrupted) {
             return ExitStatus.INTERRUPTED;
         }
-        if (formatted != null) {
-            writeResult(formatted.toString());
-        }
         return failure == null ? ExitStatus.SUCCESS : report(failure);
-    }
-
-    private void writeResult(String formatted) throws InterruptedException {
-        String text = formatted.endsWith("\n") ? formatted : formatted + "\n";
-        for (int start = 0; start < text.length(); ) {
-            int end = Math.min(text.length(), start + 16 * 1024);
-            // Do not split a surrogate pair.
-            if (end < text.length() && Character.isHighSurrogate(text.charAt(end - 1))) {
-                end++;
-            }
-            writer.send(ShellFrame.OUTPUT, text.substring(start, end));
-            start = end;
-        }
     }
 
     private int report(Throwable failure) throws InterruptedException {
@@ -145,14 +133,7 @@ final class CommandRunner implements Runnable {
             return commandFailure.status();
         }
         writer.send(ShellFrame.ERROR, Messages.of(failure) + "\n");
-        if (!(failure instanceof CommandNotFoundException missing)) {
-            return ExitStatus.FAILED;
-        }
-        String advice = OptionalCommands.advice(missing.getCommand());
-        if (advice != null) {
-            writer.send(ShellFrame.ERROR, advice + "\n");
-        }
-        return ExitStatus.NOT_FOUND;
+        return ExitStatus.FAILED;
     }
 
     private void renewSession() {

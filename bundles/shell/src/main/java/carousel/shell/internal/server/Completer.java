@@ -1,66 +1,42 @@
 package carousel.shell.internal.server;
 
-import carousel.shell.internal.cmapctl.CmapctlOptions;
-import carousel.shell.internal.cpgtool.CpgCommand;
-import carousel.shell.internal.view.SamCommand;
+import carousel.shell.internal.interpreter.Command;
+import carousel.shell.internal.interpreter.Commands;
+import carousel.shell.internal.interpreter.OptionalCommands;
+import carousel.shell.internal.log.LogLevels;
+import carousel.text.Printable;
+import carousel.text.command.CallerDirectory;
+import carousel.text.command.CommandSyntax;
+import carousel.text.command.UsageForm;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandSession;
 
-/** Computes tab completions. Each candidate is a whole word, not only the missing suffix. */
+/** Computes tab completions from the help texts. Each candidate is a whole word, not only the missing suffix. */
 final class Completer {
     /** The characters after which a command name follows. */
     private static final String SEPARATORS = ";|&({\n";
 
-    /** The commands that take a bundle name. felix:start is absent because it takes only ids and locations. */
-    private static final Set<String> BUNDLE_COMMANDS = Set.of("stop", "update", "uninstall");
+    private static final int MAX_FILES = 1000;
 
-    private static final Set<String> GROUP_SUB_COMMANDS = Set.of("members", "join", "leave", "send", "watch");
-
-    /** The long options by command. Short options are not completed. */
-    private static final Map<String, List<String>> LONG_OPTIONS = Map.ofEntries(
-            Map.entry("cmapctl", List.of("--help", "--json")),
-            Map.entry(
-                    "cfgtool",
-                    List.of(
-                            "--address",
-                            "--brief",
-                            "--force",
-                            "--help",
-                            "--json",
-                            "--kill",
-                            "--nodes",
-                            "--reload",
-                            "--reopen",
-                            "--shutdown",
-                            "--status")),
-            Map.entry("cpgtool", List.of("--help", "--json")),
-            Map.entry("quorumtool", List.of("--help", "--json")),
-            Map.entry("keygen", List.of("--help", "--key-file", "--less-secure", "--random-file", "--size")),
-            Map.entry("ring", List.of("--help", "--json")),
-            Map.entry("links", List.of("--help", "--json")),
-            Map.entry("doctor", List.of("--help", "--json")),
-            Map.entry("quarantine", List.of("--help", "--json")),
-            Map.entry("maglev", List.of("--help", "--json")),
-            Map.entry("providers", List.of("--help", "--json")),
-            Map.entry("services", List.of("--help", "--json")),
-            Map.entry("sam", List.of("--help", "--json")),
-            Map.entry("deploy", List.of("--help", "--json")),
-            Map.entry("undeploy", List.of("--help", "--json")),
-            Map.entry("on", List.of("--help", "--json", "--timeout")),
-            Map.entry("config", List.of("--group", "--help", "--json")),
-            Map.entry("watch", List.of("--count", "--help", "--interval", "--json")),
-            Map.entry("shutdown", List.of("--force")));
-
+    private final Supplier<Commands> commands;
     private final CompletionSource source;
 
-    Completer(CompletionSource source) {
+    Completer(Supplier<Commands> commands, CompletionSource source) {
+        this.commands = commands;
         this.source = source;
     }
 
@@ -92,96 +68,120 @@ final class Completer {
         if (words.isEmpty()) {
             return commandNames(session);
         }
-        String command = words.get(0).toLowerCase(Locale.ROOT);
-        int colon = command.indexOf(':');
-        String scope = command.substring(0, Math.max(colon, 0));
-        String function = command.substring(colon + 1);
-        if (function.equals("help")) {
-            return words.size() == 1 ? commandNames(session) : List.of();
+        Command command = find(session, words.get(0)).orElse(null);
+        if (command == null || !CommandSyntax.isHelp(command.help())) {
+            return List.of();
         }
-        if (scope.isEmpty() || scope.equals("carousel")) {
-            Collection<String> known = prefix.startsWith("-")
-                    ? LONG_OPTIONS.getOrDefault(function, List.of())
-                    : arguments(function, words, prefix);
-            if (!known.isEmpty()) {
-                return known;
+        List<String> candidates = new ArrayList<>();
+        for (String word : expected(CommandSyntax.of(command.help()), words.subList(1, words.size()), prefix)) {
+            if (UsageForm.isLiteral(word)) {
+                candidates.add(word);
+            } else {
+                List<String> own = command.complete(word);
+                candidates.addAll(own.isEmpty() ? values(word, words, prefix, session) : own);
             }
         }
-        if (BUNDLE_COMMANDS.contains(function) && (scope.isEmpty() || scope.equals("felix"))) {
-            return source.bundleNames();
-        }
-        return List.of();
+        return candidates;
     }
 
-    /** Returns the argument candidates for a command in the scope {@code carousel}. */
-    private Collection<String> arguments(String function, List<String> words, String prefix) {
-        String before = words.get(words.size() - 1);
-        return switch (function) {
-            case "cpg" -> {
-                if (words.size() == 1) {
-                    yield CpgCommand.SUB_COMMANDS;
-                }
-                yield words.size() == 2 && GROUP_SUB_COMMANDS.contains(before) ? source.groupNames() : List.of();
+    private Optional<Command> find(CommandSession session, String name) {
+        if (OptionalCommands.of(source.bundleNames()).contains(name.replaceFirst("^carousel:", ""))) {
+            try {
+                session.execute("# " + name); // The session's listeners start the bundle if it starts on demand.
+            } catch (Exception e) {
+                return Optional.empty(); // The session was closed.
             }
-            case "cmapctl" -> cmapctl(words, before, prefix);
-            case "cfgtool" -> Set.of("-k", "-a", "--kill", "--address").contains(before) ? source.nodeIds() : List.of();
-            case "quorumtool" ->
-                switch (before) {
-                    case "-n" -> source.nodeIds();
-                    case "-o" -> List.of("a", "i", "n");
-                    default -> List.of();
-                };
-            case "kill" -> words.size() == 1 ? source.nodeIds() : List.of();
-            case "undeploy" -> isFirstOperand(words) ? source.bundleNames() : List.of();
-            case "on" -> isFirstOperand(words) ? nodeLists(prefix) : List.of();
-            case "config" -> isFirstOperand(words) ? List.of("list", "set", "unset") : List.of();
-            case "quarantine" -> words.size() == 1 ? List.of("release") : nodeLists("");
-            case "links" -> source.links();
-            case "sam" -> words.size() == 1 ? SamCommand.ACTIONS : List.of();
+        }
+        return commands.get().find(session, name);
+    }
+
+    /** Returns the long options, literals and placeholders that may follow the arguments. */
+    private static List<String> expected(CommandSyntax syntax, List<String> arguments, String prefix) {
+        List<String> operands = new ArrayList<>();
+        String pendingValue = "";
+        for (String argument : arguments) {
+            if (!pendingValue.isEmpty()) {
+                pendingValue = "";
+            } else if (argument.startsWith("-")) {
+                pendingValue =
+                        syntax.option(argument).map(CommandSyntax.Option::value).orElse("");
+            } else {
+                operands.add(argument);
+            }
+        }
+        if (!pendingValue.isEmpty()) {
+            return UsageForm.alternatives(pendingValue);
+        }
+        List<UsageForm> forms = syntax.forms().stream()
+                .filter(form -> form.countAccepted(operands) == operands.size())
+                .toList();
+        if (prefix.startsWith("-")) {
+            return syntax.options().stream()
+                    .filter(option -> forms.stream().anyMatch(form -> syntax.allows(form, option)))
+                    .flatMap(option -> option.names().stream())
+                    .filter(name -> name.startsWith("--"))
+                    .toList();
+        }
+        return forms.stream()
+                .flatMap(form -> form.wordAt(operands.size()).stream())
+                .flatMap(word -> UsageForm.alternatives(word).stream())
+                .distinct()
+                .toList();
+    }
+
+    private Collection<String> values(String placeholder, List<String> words, String prefix, CommandSession session) {
+        return switch (placeholder) {
+            case "BUNDLE" -> source.bundleNames();
+            case "COMMAND" -> commandNames(session);
+            case "COMPONENT" -> source.componentNames();
+            case "DIRECTION" -> List.of("capability", "requirement");
+            case "DIRECTORY" ->
+                files(prefix, session).stream()
+                        .filter(name -> name.endsWith("/"))
+                        .toList();
+            case "FILE" -> files(prefix, session);
+            case "GROUP" -> source.groupNames();
+            case "CMAP_KEY" -> source.keyNames(Collections.indexOfSubList(words, List.of("-m", "stats")) >= 0, prefix);
+            case "LEVEL" -> LogLevels.LEVELS;
+            case "NAMESPACE" -> List.of("service", "osgi.wiring.package", "osgi.wiring.bundle");
+            case "NODE" -> nodeLists("");
+            case "NODE,NODE" -> nodeLists(prefix);
+            case "NODE/LINK" -> source.links();
+            case "NODEID" -> source.nodeIds();
+            case "SUBSYSTEM" -> LogLevels.SUBSYSTEMS;
             default -> List.of();
         };
     }
 
-    /** Returns whether the word being completed is the first operand, that is, only options precede it. */
-    private static boolean isFirstOperand(List<String> words) {
-        int next = 1;
-        while (next < words.size() && words.get(next).startsWith("-")) {
-            next += Set.of("--group", "--timeout").contains(words.get(next)) ? 2 : 1;
+    /** Returns the files that begin with a path or a file URL. Directories end with a slash. */
+    private static List<String> files(String prefix, CommandSession session) {
+        String scheme = prefix.startsWith("file:") ? "file:" : "";
+        String directory = prefix.substring(scheme.length(), Math.max(scheme.length(), prefix.lastIndexOf('/') + 1));
+        String start = prefix.substring(scheme.length() + directory.length());
+        try (Stream<Path> files =
+                Files.list(CallerDirectory.of(session::get).toAbsolutePath().resolve(directory))) {
+            return files.filter(file -> String.valueOf(file.getFileName()).startsWith(start))
+                    .limit(MAX_FILES)
+                    .map(file -> scheme + directory + file.getFileName() + (Files.isDirectory(file) ? "/" : ""))
+                    .map(Printable::of)
+                    .toList();
+        } catch (IOException | UncheckedIOException | InvalidPathException e) {
+            return List.of();
         }
-        return next == words.size();
     }
 
-    /** Returns the completions of a comma-separated list of nodes: "all", and the list so far plus each id or name. */
+    /** Returns the completions of a comma-separated list of nodes: the list so far plus each id or name. */
     private List<String> nodeLists(String prefix) {
         String chosen = prefix.substring(0, prefix.lastIndexOf(',') + 1);
-        List<String> lists = new ArrayList<>(List.of("all"));
+        List<String> lists = new ArrayList<>();
         source.nodeIds().forEach(id -> lists.add(chosen + id));
         source.nodeNames().forEach(name -> lists.add(chosen + name));
         return lists;
     }
 
-    private Collection<String> cmapctl(List<String> words, String before, String prefix) {
-        return switch (before) {
-            case "-m" -> List.of("icmap", "stats");
-            case "-C" -> CmapctlOptions.CLEAR_TARGETS;
-            default -> {
-                int map = words.indexOf("-m");
-                boolean statistics = map > 0 && words.get(map + 1).equals("stats");
-                yield source.keyNames(statistics, prefix);
-            }
-        };
-    }
-
-    /** Returns every command name with and without its scope. Gogo accepts both forms. */
-    private static Set<String> commandNames(CommandSession session) {
-        Set<String> names = new TreeSet<>();
-        if (session.get(".commands") instanceof Collection<?> commands) {
-            for (Object command : commands) {
-                String name = command.toString();
-                names.add(name);
-                names.add(name.substring(name.indexOf(':') + 1));
-            }
-        }
+    private Set<String> commandNames(CommandSession session) {
+        Set<String> names = commands.get().names(session);
+        names.addAll(OptionalCommands.of(source.bundleNames()));
         return names;
     }
 }

@@ -6,6 +6,8 @@ import java.util.List;
 interface CompletionSource {
     List<String> bundleNames();
 
+    List<String> componentNames();
+
     List<String> groupNames();
 
     /** Returns the keys of a map that have this prefix. */

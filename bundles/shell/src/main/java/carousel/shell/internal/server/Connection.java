@@ -1,6 +1,7 @@
 package carousel.shell.internal.server;
 
 import carousel.api.process.DaemonThreads;
+import carousel.shell.internal.interpreter.Commands;
 import carousel.text.ShellFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,12 +22,17 @@ final class Connection implements Runnable {
     private final FrameWriter writer;
     private final CommandRunner runner;
 
-    Connection(SocketChannel channel, CommandProcessor processor, Completer completer, Supplier<String> hello) {
+    Connection(
+            SocketChannel channel,
+            CommandProcessor processor,
+            Supplier<Commands> commands,
+            Completer completer,
+            Supplier<String> hello) {
         this.channel = channel;
         this.hello = hello;
         this.completer = completer;
         this.writer = new FrameWriter(channel);
-        this.runner = new CommandRunner(processor, writer);
+        this.runner = new CommandRunner(processor, commands, writer);
     }
 
     @Override

@@ -110,6 +110,12 @@ final class FrameWriter implements Runnable {
             try {
                 for (int sent = 0; sent < length; ) {
                     int part = Math.min(MAX_OUTPUT_BYTES, length - sent);
+                    // Do not split a UTF-8 sequence, which has at most three continuation bytes.
+                    while (part > MAX_OUTPUT_BYTES - 3
+                            && sent + part < length
+                            && (bytes[offset + sent + part] & 0xC0) == 0x80) {
+                        part--;
+                    }
                     send(type, bytes, offset + sent, part);
                     sent += part;
                 }

@@ -1,6 +1,7 @@
 package carousel.shell.internal.server;
 
 import carousel.api.process.DaemonThreads;
+import carousel.shell.internal.interpreter.Commands;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
@@ -19,6 +20,7 @@ final class ShellServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final CommandProcessor processor;
+    private final Supplier<Commands> commands;
     private final Completer completer;
     private final Supplier<String> hello;
     private final ShellSocket socket;
@@ -27,9 +29,15 @@ final class ShellServer implements AutoCloseable {
     private volatile boolean closed;
 
     /** Starts listening immediately. {@code hello} supplies the greeting for each new client. */
-    ShellServer(Path state, CommandProcessor processor, Completer completer, Supplier<String> hello)
+    ShellServer(
+            Path state,
+            CommandProcessor processor,
+            Supplier<Commands> commands,
+            Completer completer,
+            Supplier<String> hello)
             throws IOException {
         this.processor = processor;
+        this.commands = commands;
         this.completer = completer;
         this.hello = hello;
         this.socket = ShellSocket.open(state);
@@ -66,7 +74,7 @@ final class ShellServer implements AutoCloseable {
             LOG.debug("Rejected a shell connection: {}", e.getMessage());
             return false;
         }
-        Connection connection = new Connection(client, processor, completer, hello);
+        Connection connection = new Connection(client, processor, commands, completer, hello);
         connections.add(connection);
         if (closed) {
             connections.remove(connection);

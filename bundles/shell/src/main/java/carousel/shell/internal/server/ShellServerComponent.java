@@ -2,10 +2,12 @@ package carousel.shell.internal.server;
 
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
+import carousel.shell.internal.bundle.Bundles;
+import carousel.shell.internal.bundle.ComponentCommands;
 import carousel.shell.internal.cmapctl.KeyNames;
 import carousel.shell.internal.command.Responses;
+import carousel.shell.internal.command.Services;
 import carousel.shell.internal.cpgtool.GroupNames;
-import carousel.shell.internal.view.Framework;
 import carousel.shell.internal.view.LinkSelector;
 import carousel.shell.internal.view.OsgiFramework;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import org.apache.felix.service.command.CommandProcessor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -51,6 +54,7 @@ public final class ShellServerComponent {
 
     private final @Nullable ShellServer server;
     private final String product;
+    private @Nullable ServiceRegistration<?> interpreter;
 
     @Activate
     public ShellServerComponent(BundleContext context, @Reference CommandProcessor processor) throws IOException {
@@ -64,13 +68,18 @@ public final class ShellServerComponent {
             server = null;
             return;
         }
-        Completer completer = new Completer(new NodeCompletions(new OsgiFramework(context)));
-        server = new ShellServer(Path.of(state), processor, completer, () -> product + "\n" + nodeName());
+        NodeCommands commands = new NodeCommands(context);
+        Completer completer = new Completer(commands, new NodeCompletions(context));
+        server = new ShellServer(Path.of(state), processor, commands, completer, () -> product + "\n" + nodeName());
+        interpreter = commands.register();
     }
 
     /** Stops listening and closes every connection. */
     @Deactivate
     void deactivate() throws IOException {
+        if (interpreter != null) {
+            interpreter.unregister();
+        }
         if (server != null) {
             server.close();
         }
@@ -78,15 +87,20 @@ public final class ShellServerComponent {
 
     /** Supplies completions from the currently running node. */
     private final class NodeCompletions implements CompletionSource {
-        private final Framework framework;
+        private final BundleContext context;
 
-        NodeCompletions(Framework framework) {
-            this.framework = framework;
+        NodeCompletions(BundleContext context) {
+            this.context = context;
+        }
+
+        @Override
+        public List<String> componentNames() {
+            return new ComponentCommands(new Bundles(context), Services.of(context)).names();
         }
 
         @Override
         public List<String> bundleNames() {
-            return framework.bundleNames();
+            return new OsgiFramework(context).bundleNames();
         }
 
         @Override

@@ -8,6 +8,7 @@ import carousel.api.quorum.Votequorum;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
 import java.util.List;
 import org.apache.felix.service.command.Descriptor;
@@ -41,8 +42,8 @@ public final class DoctorCommand {
     }
 
     void run(String[] arguments, ToolOutput output) throws CommandFailure, InterruptedException {
-        ViewOptions options = ViewOptions.parse("doctor", arguments);
-        if (options.usage()) {
+        CommandLine options = CommandLine.parse(Usage.DOCTOR, arguments);
+        if (options.isHelp()) {
             output.line(Usage.DOCTOR);
             return;
         }
@@ -50,7 +51,7 @@ public final class DoctorCommand {
         List<Finding> findings = diagnosis.findings();
         QuorumView votes = QuorumView.of(quorum, votequorum);
         output.line(
-                options.json()
+                options.isJson()
                         ? DoctorJson.of(diagnosis, findings, votes).text()
                         : DoctorText.of(diagnosis, findings, votes));
         if (findings.stream().anyMatch(finding -> finding.kind().isFault())) {

@@ -6,6 +6,7 @@ import carousel.api.node.NodeStatus;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import java.util.List;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
@@ -28,13 +29,13 @@ public final class LinksCommand {
     @Descriptor(Usage.LINKS)
     public String links(CommandSession session, @Descriptor("options, nodes, links") String[] arguments)
             throws CommandFailure, InterruptedException {
-        ViewOptions options = ViewOptions.parseWithOperands("links", arguments);
-        if (options.usage()) {
+        CommandLine options = CommandLine.parse(Usage.LINKS, arguments);
+        if (options.isHelp()) {
             return Usage.LINKS;
         }
         NodeStatus status = Responses.status(node);
         List<LinkStatus> links = LinkSelector.of(status, options.operands());
-        return options.json()
+        return options.isJson()
                 ? LinksText.json(status, links).text()
                 : LinksText.of(status, links).text(Screen.of(session).colours()) + LinksText.problems(links);
     }

@@ -5,6 +5,7 @@ import carousel.api.node.NodeStatus;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
 import java.time.ZoneId;
 import java.util.List;
@@ -43,13 +44,13 @@ public final class ProvidersCommand {
     @Descriptor(Usage.PROVIDERS)
     public String providers(CommandSession session, @Descriptor("options") String[] arguments)
             throws CommandFailure, InterruptedException {
-        ViewOptions options = ViewOptions.parse("providers", arguments);
-        if (options.usage()) {
+        CommandLine options = CommandLine.parse(Usage.PROVIDERS, arguments);
+        if (options.isHelp()) {
             return Usage.PROVIDERS;
         }
         List<Provider> providers = framework.providers();
         return format(
-                options.json()
+                options.isJson()
                         ? status -> ProvidersText.json(providers, status)
                                 .with("deployed", DeployedBundle.json(framework.deployed()))
                                 .text()
@@ -61,13 +62,13 @@ public final class ProvidersCommand {
     @Descriptor(Usage.SERVICES)
     public String services(CommandSession session, @Descriptor("options") String[] arguments)
             throws CommandFailure, InterruptedException {
-        ViewOptions options = ViewOptions.parse("services", arguments);
-        if (options.usage()) {
+        CommandLine options = CommandLine.parse(Usage.SERVICES, arguments);
+        if (options.isHelp()) {
             return Usage.SERVICES;
         }
         List<InstalledService> services = framework.clusterServices();
         return format(
-                options.json()
+                options.isJson()
                         ? status -> ServicesText.json(services, status).text()
                         : status -> ServicesText.of(services, status)
                                 .text(Screen.of(session).colours()));

@@ -8,6 +8,7 @@ import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.TextTable;
 import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,27 +35,23 @@ public final class QuarantineCommand {
     @Descriptor(Usage.QUARANTINE)
     public String quarantine(@Descriptor("options, release NODE") String[] arguments)
             throws CommandFailure, InterruptedException {
-        ViewOptions options = ViewOptions.parseWithOperands("quarantine", arguments);
-        if (options.usage()) {
+        CommandLine options = CommandLine.parse(Usage.QUARANTINE, arguments);
+        if (options.isHelp()) {
             return Usage.QUARANTINE;
         }
         List<String> operands = options.operands();
-        if (!operands.isEmpty() && (operands.size() != 2 || !operands.get(0).equals("release"))) {
-            throw new CommandFailure("quarantine: invalid arguments \"" + Printable.of(String.join(" ", operands))
-                    + "\"; expected none, or release followed by a node id, a node name or all");
-        }
         Node running = Responses.running(node);
         Map<Integer, String> names = Responses.status(running).nodeNames();
         List<QuarantinedNode> quarantined =
                 Responses.await(running.failoverStatus(), Responses.NO_RESPONSE).quarantined();
         if (operands.isEmpty()) {
-            return options.json() ? json("quarantined", quarantined, names) : table(quarantined, names);
+            return options.isJson() ? json("quarantined", quarantined, names) : table(quarantined, names);
         }
-        List<QuarantinedNode> selected = select(operands.get(1), quarantined, names);
+        List<QuarantinedNode> selected = select(operands.get(0), quarantined, names);
         for (QuarantinedNode released : selected) {
             Responses.await(running.releaseQuarantine(released.nodeId()), Responses.NO_RESPONSE);
         }
-        return options.json() ? json("released", selected, names) : confirmation(selected);
+        return options.isJson() ? json("released", selected, names) : confirmation(selected);
     }
 
     private static List<QuarantinedNode> select(

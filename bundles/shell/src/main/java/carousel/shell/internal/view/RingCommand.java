@@ -5,6 +5,7 @@ import carousel.api.node.NodeStatus;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -24,11 +25,11 @@ public final class RingCommand {
 
     @Descriptor(Usage.RING)
     public String ring(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
-        ViewOptions options = ViewOptions.parse("ring", arguments);
-        if (options.usage()) {
+        CommandLine options = CommandLine.parse(Usage.RING, arguments);
+        if (options.isHelp()) {
             return Usage.RING;
         }
         NodeStatus status = Responses.status(node);
-        return options.json() ? RingText.json(status).text() : RingText.of(status);
+        return options.isJson() ? RingText.json(status).text() : RingText.of(status);
     }
 }

@@ -21,9 +21,6 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         service = SamCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=sam"})
 public final class SamCommand {
-    /** The subcommands that act on a supervised application. */
-    public static final List<String> ACTIONS = List.of("start", "stop", "fail");
-
     private static final String HELP = """
             Lists or controls the applications that this node supervises.
 

@@ -1,6 +1,7 @@
 package carousel.shell.internal.view;
 
 import org.apache.felix.service.command.CommandSession;
+import org.apache.felix.service.command.Process;
 
 /** The caller's terminal, as the shell client describes it. The size is 0 if the output is not a terminal. */
 public record Screen(int rows, int columns, boolean colours) {
@@ -13,9 +14,14 @@ public record Screen(int rows, int columns, boolean colours) {
     public static Screen of(CommandSession session) {
         int rows = number(session.get("terminal_rows"));
         int columns = number(session.get("terminal_columns"));
-        return rows == 0 || columns == 0
+        return rows == 0 || columns == 0 || isRedirected()
                 ? NONE
                 : new Screen(rows, columns, "true".equals(String.valueOf(session.get("terminal_colours"))));
+    }
+
+    private static boolean isRedirected() {
+        Process stage = Process.Utils.current();
+        return stage != null && !stage.isTty(1);
     }
 
     private static int number(Object value) {

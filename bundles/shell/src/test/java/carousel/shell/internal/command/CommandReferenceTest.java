@@ -24,7 +24,6 @@ class CommandReferenceTest {
     @Test
     void referenceListsExactlyTheShellCommands() throws IOException {
         Set<String> documented = commandsIn("Commands for a running node");
-        documented.addAll(commandsIn("The node's shell"));
         documented.removeAll(List.of("status", "shell")); // implemented by bin/carousel
         assertTrue(commandsIn("Commands that need no running node").contains("keygen"));
         documented.add("keygen");

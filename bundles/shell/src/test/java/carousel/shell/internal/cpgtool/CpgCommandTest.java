@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +33,8 @@ class CpgCommandTest {
     }
 
     private @Nullable String run(String subCommand, String... arguments) throws Exception {
-        return command.cpg(subCommand, arguments);
+        return command.cpg(
+                Stream.concat(Stream.of(subCommand), Stream.of(arguments)).toArray(String[]::new));
     }
 
     private String failure(String subCommand, String... arguments) {
@@ -87,7 +89,7 @@ class CpgCommandTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CompletableFuture<Void> watch = CompletableFuture.runAsync(() -> {
             try {
-                new GroupWatch(cpg, "chat", 2).run(new PrintStream(bytes, true, StandardCharsets.US_ASCII));
+                new GroupWatch(cpg, "chat", 2, false).run(new PrintStream(bytes, true, StandardCharsets.US_ASCII));
             } catch (CommandFailure | InterruptedException e) {
                 throw new IllegalStateException(e);
             }
@@ -114,7 +116,7 @@ class CpgCommandTest {
     void interruptStopsAWatchAndLeavesTheGroup() throws Exception {
         Thread watcher = new Thread(() -> {
             try {
-                new GroupWatch(cpg, "chat", Long.MAX_VALUE)
+                new GroupWatch(cpg, "chat", Long.MAX_VALUE, false)
                         .run(new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8));
             } catch (Exception e) {
                 cpg.events.add(e.getClass().getSimpleName());
@@ -132,7 +134,7 @@ class CpgCommandTest {
 
     @Test
     void watchStopsWhenTheNodeStops() throws Exception {
-        GroupWatch endless = new GroupWatch(cpg, "chat", Long.MAX_VALUE);
+        GroupWatch endless = new GroupWatch(cpg, "chat", Long.MAX_VALUE, false);
         CompletableFuture<String> watch = CompletableFuture.supplyAsync(() -> String.valueOf(assertThrows(
                         CommandFailure.class,
                         () -> endless.run(
@@ -148,11 +150,13 @@ class CpgCommandTest {
     @Test
     void reportsUsageErrors() {
         assertEquals(
-                "Unknown sub-command nosuch of carousel:cpg. Use one of: groups, members, join, leave, send, watch.",
+                "cpg: unexpected argument \"nosuch\", expected groups|members|join|leave|send|watch; see cpg -h",
                 failure("nosuch"));
-        assertEquals("Usage: carousel:cpg members GROUP", failure("members"));
-        assertEquals("Usage: carousel:cpg send GROUP TEXT...", failure("send", "chat"));
-        assertEquals("Invalid message count 0: expected a positive number.", failure("watch", "chat", "0"));
+        assertEquals("cpg: missing argument, expected GROUP; see cpg -h", failure("members"));
+        assertEquals("cpg: missing argument, expected TEXT; see cpg -h", failure("send", "chat"));
+        assertEquals(
+                "cpg: invalid value \"0\" for COUNT, expected a number of at least 1; see cpg -h",
+                failure("watch", "chat", "0"));
     }
 
     @Test

@@ -1,27 +1,57 @@
 package carousel.shell.internal.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.shell.internal.command.Builtin;
+import carousel.shell.internal.command.Usage;
+import carousel.shell.internal.interpreter.Commands;
+import carousel.text.command.CommandSyntax;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.gogo.runtime.threadio.ThreadIOImpl;
 import org.apache.felix.service.command.CommandSession;
+import org.apache.felix.service.command.Descriptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class CompleterTest {
     private final CommandProcessorImpl processor = new CommandProcessorImpl(new ThreadIOImpl());
     private final CommandSession session = processor.createSession(
             InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
-    private final Completer completer = new Completer(new FixedVocabulary());
+    private final Commands commands = new Commands(
+            Stream.of(
+                            Usage.CMAPCTL,
+                            Usage.CFGTOOL,
+                            Usage.QUORUMTOOL,
+                            Usage.KILL,
+                            Usage.LINKS,
+                            Usage.WATCH,
+                            Usage.CPG,
+                            Usage.RING,
+                            Usage.KEYGEN)
+                    .map(CompleterTest::builtin)
+                    .toList(),
+            List::of);
+    private final Completer completer = new Completer(() -> commands, new FixedVocabulary());
 
     /** The completions of a node in a three-node cluster. */
     static final class FixedVocabulary implements CompletionSource {
         @Override
         public List<String> bundleNames() {
             return List.of("carousel.knet", "carousel.totem", "zlib");
+        }
+
+        @Override
+        public List<String> componentNames() {
+            return List.of();
         }
 
         @Override
@@ -51,12 +81,32 @@ class CompleterTest {
         }
     }
 
+    /** The command of a deployed bundle. */
+    public static final class Orders {
+        @Descriptor("""
+                Manages orders.
+
+                Usage:
+                  orders send all|NODE[,NODE...] [--timeout SECONDS]
+                  orders cancel ORDER
+                  orders stop BUNDLE...
+
+                Options:
+                  --timeout SECONDS  Give up after this time.""")
+        public void orders(String[] arguments) {}
+
+        public List<String> complete(String placeholder) {
+            return placeholder.equals("ORDER") ? List.of("17") : List.of();
+        }
+    }
+
     CompleterTest() {
-        processor.addCommand("carousel", this, "ring");
-        processor.addCommand("carousel", this, "cpg");
-        processor.addCommand("felix", this, "start");
-        processor.addCommand("felix", this, "stop");
-        processor.addCommand("felix", this, "help");
+        processor.addCommand("shop", new Orders(), "orders");
+    }
+
+    private static Builtin builtin(String help) {
+        String name = CommandSyntax.of(help).name();
+        return new Builtin(name + " carousel:" + name, help, call -> null);
     }
 
     @AfterEach
@@ -73,22 +123,31 @@ class CompleterTest {
     }
 
     @Test
-    void completesClusterWideAdministration() {
-        assertCandidates("on ^", "1", "2", "20", "all", "node1", "node2");
-        assertCandidates("on --timeout 5 20,n^", "20,node1", "20,node2");
-        assertCandidates("on --timeout ^");
-        assertCandidates("on all ^");
-        assertCandidates("config --json --group web ^", "list", "set", "unset");
-        assertCandidates("undeploy z^", "zlib");
-        assertCandidates("deploy --j^", "--json");
+    void completesFromTheHelpOfAnotherBundle() {
+        assertCandidates("orders send ^", "1", "2", "20", "all", "node1", "node2");
+        assertCandidates("orders send --timeout 5 20,n^", "20,node1", "20,node2");
+        assertCandidates("orders --timeout ^");
+        assertCandidates("orders send all ^");
+        assertCandidates("orders --timeout 5 ^", "cancel", "send", "stop");
+        assertCandidates("orders cancel ^", "17");
+        assertCandidates("orders cancel --^", "--help");
+    }
+
+    @Test
+    void completesFilesInTheCallersDirectory(@TempDir Path directory) throws IOException {
+        Files.createFile(Files.createDirectory(directory.resolve("keys")).resolve("one"));
+        session.put("tool_directory", directory.toString());
+        assertCandidates("keygen -k k^", "keys/");
+        assertCandidates("keygen -k keys/^", "keys/one");
+        assertCandidates("keygen -k file:" + directory + "/k^", "file:" + directory + "/keys/");
+        assertCandidates("keygen -k missing/^");
     }
 
     @Test
     void completesCommandNamesWithAndWithoutScope() {
         assertCandidates("ri^", "ring");
-        assertCandidates("st^", "start", "stop");
-        assertCandidates("carousel:^", "carousel:cpg", "carousel:ring");
-        assertCandidates("  c^", "carousel:cpg", "carousel:ring", "cpg");
+        assertCandidates("  o^", "orders");
+        assertCandidates("shop:^", "shop:orders");
         assertCandidates("help ri^", "ring");
         assertCandidates("nosuch^");
     }
@@ -126,18 +185,18 @@ class CompleterTest {
         assertCandidates("cfgtool --re^", "--reload", "--reopen");
         assertCandidates("watch --i^", "--interval");
         assertCandidates("other:watch --^");
-        assertCandidates("cpg -^");
+        assertCandidates("cpg -^", "--help", "--json");
     }
 
     @Test
     void offersAllCommandsOnAnEmptyLine() {
-        assertEquals(10, completer.complete("", 0, session).size());
+        assertTrue(completer.complete("", 0, session).containsAll(List.of("help", "ring", "orders", "shop:orders")));
     }
 
     @Test
     void ignoresTextAfterTheCursor() {
         assertCandidates("ri^ trailing", "ring");
-        assertCandidates("ring | st^", "start", "stop");
+        assertCandidates("ring | k^", "keygen", "kill");
         assertCandidates("x = (ri^)", "ring");
         assertEquals(List.of(), completer.complete("ring", 5, session));
         assertEquals(List.of(), completer.complete("ring", -1, session));
@@ -160,9 +219,9 @@ class CompleterTest {
 
     @Test
     void bundleNames() {
-        assertCandidates("stop carousel.^", "carousel.knet", "carousel.totem");
-        assertCandidates("felix:uninstall z^", "zlib");
-        assertCandidates("update -x z^", "zlib");
+        assertCandidates("orders stop carousel.^", "carousel.knet", "carousel.totem");
+        assertCandidates("shop:orders stop carousel.knet z^", "zlib");
+        assertCandidates("orders stop -x z^", "zlib");
         assertCandidates("carousel:stop z^");
     }
 }

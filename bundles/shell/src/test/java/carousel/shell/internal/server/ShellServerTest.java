@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.shell.internal.interpreter.Commands;
 import carousel.shell.internal.server.ShellClient.Outcome;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -68,8 +69,9 @@ class ShellServerTest {
     }
 
     private ShellServer server() throws IOException {
-        Completer completer = new Completer(new CompleterTest.FixedVocabulary());
-        ShellServer server = new ShellServer(state, processor, completer, () -> "carousel 1.2.3\nnode1");
+        Commands table = new Commands(List.of(), List::of);
+        Completer completer = new Completer(() -> table, new CompleterTest.FixedVocabulary());
+        ShellServer server = new ShellServer(state, processor, () -> table, completer, () -> "carousel 1.2.3\nnode1");
         opened.add(server);
         return server;
     }
@@ -227,11 +229,11 @@ class ShellServerTest {
     @Test
     void completesWhileACommandRuns() throws Exception {
         ShellClient client = served();
-        assertEquals(List.of("say", "silent"), client.complete("s", 1));
+        assertEquals(List.of("say", "shell:help", "silent"), client.complete("s", 1));
         assertEquals(List.of(), client.complete("nosuch", 6));
         client.send('X', "block");
         assertEquals("Oblocking\n", client.next());
-        assertEquals(List.of("carousel.knet", "carousel.totem"), client.complete("stop carousel", 13));
+        assertEquals(List.of("silent"), client.complete("help si", 7));
     }
 
     @Test

@@ -83,7 +83,7 @@ class ViewJsonTest {
                 assertThrows(CommandFailure.class, () -> command.ring(new String[] {"x"}))
                         .message());
         assertEquals(
-                "ring: unrecognized option '--jason'",
+                "ring: unrecognized option '--jason'; see ring -h",
                 assertThrows(CommandFailure.class, () -> command.ring(new String[] {"--jason"}))
                         .message());
     }

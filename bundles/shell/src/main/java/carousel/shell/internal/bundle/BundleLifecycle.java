@@ -1,0 +1,294 @@
+package carousel.shell.internal.bundle;
+
+import carousel.api.process.DaemonThreads;
+import carousel.shell.internal.command.Builtin;
+import carousel.shell.internal.command.Invocation;
+import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.Services;
+import carousel.text.Printable;
+import carousel.text.command.CommandFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.wiring.FrameworkWiring;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The commands that change bundles. They replace those of Felix, which print a failure and then report success. */
+public record BundleLifecycle(Bundles bundles, Services services) {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+
+    private static final String START = """
+            Starts bundles.
+
+            Usage:
+              bundle:start [OPTIONS] BUNDLE...
+
+            BUNDLE is a symbolic name, NAME/VERSION or an id. A URL is installed first.
+
+            Options:
+              -t, --transient  Do not change the bundle's autostart setting.
+              -p, --policy     Use the bundle's activation policy, which may be lazy.
+
+            Examples:
+              bundle:start carousel.ipc""";
+
+    private static final String STOP = """
+            Stops bundles.
+
+            Usage:
+              bundle:stop [OPTIONS] BUNDLE...
+
+            BUNDLE is a symbolic name, NAME/VERSION or an id.
+            Stopping carousel.ipc disconnects Pacemaker, which can get this node fenced.
+
+            Options:
+              -t, --transient  Do not change the bundle's autostart setting.
+
+            Examples:
+              bundle:stop carousel.metrics""";
+
+    private static final String RESTART = """
+            Stops bundles and starts them again.
+
+            Usage:
+              bundle:restart BUNDLE...
+
+            BUNDLE is a symbolic name, NAME/VERSION or an id.
+
+            Examples:
+              bundle:restart carousel.metrics""";
+
+    private static final String INSTALL = """
+            Installs bundles from files or URLs.
+
+            Usage:
+              bundle:install [OPTIONS] FILE...
+
+            To keep a bundle across restarts of the node, copy it to the deploy directory instead.
+
+            Options:
+              -s, --start  Also start the bundles.
+
+            Examples:
+              bundle:install -s orders-1.2.0.jar""";
+
+    private static final String UPDATE = """
+            Replaces a bundle from a file or URL, or reloads it.
+
+            Usage:
+              bundle:update BUNDLE [FILE]
+
+            BUNDLE is a symbolic name, NAME/VERSION or an id.
+
+            Examples:
+              bundle:update com.example.orders orders-1.3.0.jar""";
+
+    private static final String UNINSTALL = """
+            Stops and removes bundles.
+
+            Usage:
+              bundle:uninstall BUNDLE...
+
+            BUNDLE is a symbolic name, NAME/VERSION or an id.
+
+            Examples:
+              bundle:uninstall com.example.orders""";
+
+    private static final String RESOLVE = """
+            Resolves bundles without starting them.
+
+            Usage:
+              bundle:resolve [BUNDLE...]
+
+            Without BUNDLE, it resolves all bundles.
+
+            Examples:
+              bundle:resolve com.example.orders""";
+
+    private static final String REFRESH = """
+            Rewires and restarts bundles, and all bundles that use their packages.
+
+            Usage:
+              bundle:refresh [BUNDLE...]
+
+            Without BUNDLE, it refreshes those that were updated or uninstalled and are still in use.
+
+            Examples:
+              bundle:refresh com.example.orders""";
+
+    private interface Change {
+        void apply(Bundle bundle) throws BundleException, IOException;
+    }
+
+    public List<Builtin> builtins() {
+        return List.of(
+                new Builtin("bundle:start start felix:start", START, this::start),
+                new Builtin(
+                        "bundle:stop stop felix:stop",
+                        STOP,
+                        call -> change(
+                                "stop",
+                                named(call),
+                                bundle -> bundle.stop(call.line().has("-t") ? Bundle.STOP_TRANSIENT : 0))),
+                new Builtin(
+                        "bundle:restart restart",
+                        RESTART,
+                        call -> change("restart", named(call), BundleLifecycle::restart)),
+                new Builtin("bundle:install install felix:install", INSTALL, this::install),
+                new Builtin("bundle:update update felix:update", UPDATE, this::update),
+                new Builtin(
+                        "bundle:uninstall uninstall felix:uninstall",
+                        UNINSTALL,
+                        call -> change("uninstall", named(call), Bundle::uninstall)),
+                new Builtin(
+                        "bundle:resolve resolve felix:resolve",
+                        RESOLVE,
+                        call -> change("resolve", named(call), this::resolve)),
+                new Builtin("bundle:refresh refresh felix:refresh", REFRESH, this::refresh));
+    }
+
+    private List<Bundle> named(Invocation call) throws CommandFailure {
+        return bundles.select(call.operands());
+    }
+
+    private @Nullable Object start(Invocation call) throws Exception {
+        List<Bundle> selected = new ArrayList<>();
+        for (String operand : call.operands()) {
+            selected.add(
+                    BundleLocations.isUrl(operand)
+                            ? installFrom(BundleLocations.of(call, operand))
+                            : bundles.require(operand));
+        }
+        int options = (call.line().has("-t") ? Bundle.START_TRANSIENT : 0)
+                | (call.line().has("-p") ? Bundle.START_ACTIVATION_POLICY : 0);
+        return change("start", selected, bundle -> startNow(bundle, options));
+    }
+
+    private static void startNow(Bundle bundle, int options) throws BundleException {
+        bundle.start(options);
+        if ((bundle.getState() & (Bundle.ACTIVE | Bundle.STARTING)) == 0) {
+            throw new BundleException(
+                    "It is not running. Run \"bundle:diag " + Bundles.name(bundle) + "\" for the reason.");
+        }
+    }
+
+    private static void restart(Bundle bundle) throws BundleException {
+        if (bundle.getBundleId() == 0) {
+            throw new BundleException("It is the framework. Restart the node instead.");
+        }
+        bundle.stop(Bundle.STOP_TRANSIENT);
+        startNow(bundle, 0);
+    }
+
+    private String install(Invocation call) throws Exception {
+        List<String> locations = new ArrayList<>();
+        for (String operand : call.operands()) {
+            locations.add(BundleLocations.of(call, operand));
+        }
+        List<Bundle> installed = new ArrayList<>();
+        for (String location : locations) {
+            installed.add(installFrom(location));
+        }
+        if (call.line().has("--start")) {
+            change("start the installed bundle", installed, bundle -> startNow(bundle, 0));
+        }
+        return installed.stream()
+                .map(bundle -> Long.toString(bundle.getBundleId()))
+                .collect(Collectors.joining(", ", installed.size() == 1 ? "Bundle ID: " : "Bundle IDs: ", ""));
+    }
+
+    private Bundle installFrom(String location) throws CommandFailure {
+        try {
+            return bundles.context().installBundle(location);
+        } catch (BundleException e) {
+            throw new CommandFailure("Cannot install " + Printable.of(location) + ": " + reason(e));
+        }
+    }
+
+    private @Nullable Object update(Invocation call) throws Exception {
+        Bundle target = bundles.require(call.operand(0));
+        String location = call.operands().size() == 1 ? "" : BundleLocations.of(call, call.operand(1));
+        return change("update", List.of(target), bundle -> {
+            boolean wasActive = bundle.getState() == Bundle.ACTIVE;
+            try (InputStream content =
+                    location.isEmpty() ? null : URI.create(location).toURL().openStream()) {
+                bundle.update(content);
+            }
+            if (wasActive && bundle.getState() != Bundle.ACTIVE) {
+                startNow(bundle, 0); // The framework may report a failed restart only as an event.
+            }
+        });
+    }
+
+    private void resolve(Bundle bundle) throws BundleException {
+        if (!bundles.wiring().resolveBundles(List.of(bundle))) {
+            throw new BundleException("Its requirements conflict. \"bundle:start\" prints the details.");
+        }
+    }
+
+    private @Nullable Object refresh(Invocation call) throws CommandFailure, InterruptedException {
+        FrameworkWiring wiring = bundles.wiring();
+        Collection<Bundle> selected = call.operands().isEmpty() ? wiring.getRemovalPendingBundles() : named(call);
+        List<Bundle> active = wiring.getDependencyClosure(selected).stream()
+                .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
+                .toList();
+        CountDownLatch done = new CountDownLatch(1);
+        wiring.refreshBundles(selected, event -> done.countDown());
+        done.await();
+        List<String> stopped = active.stream()
+                .filter(bundle -> bundle.getState() != Bundle.ACTIVE)
+                .map(Bundles::name)
+                .toList();
+        if (!stopped.isEmpty()) {
+            throw new CommandFailure("Not running after the refresh: " + String.join(", ", stopped)
+                    + ". Run \"bundle:diag\" for the reason.");
+        }
+        return null;
+    }
+
+    /**
+     * Changes each bundle, even if an earlier one fails. It uses a separate thread, so that Ctrl-C or the stop of the
+     * shell's own bundle cannot leave a bundle half restarted.
+     */
+    private @Nullable Object change(String verb, List<Bundle> selected, Change change)
+            throws CommandFailure, InterruptedException, ExecutionException {
+        FutureTask<List<String>> task = new FutureTask<>(() -> {
+            List<String> failures = new ArrayList<>();
+            for (Bundle bundle : selected) {
+                try {
+                    change.apply(bundle);
+                } catch (BundleException | IOException | IllegalStateException e) {
+                    List<String> missing = new BundleDiagnosis(bundles, services).missingRequirements(bundle);
+                    String failure = "Cannot " + verb + " " + Bundles.name(bundle) + ": "
+                            + (missing.isEmpty() ? reason(e) : String.join(" ", missing));
+                    LOG.warn("{}", failure);
+                    failures.add(failure);
+                }
+            }
+            return failures;
+        });
+        DaemonThreads.start("carousel-shell-bundles", task);
+        if (!task.get().isEmpty()) {
+            throw new CommandFailure(String.join("\n", task.get()));
+        }
+        return null;
+    }
+
+    private static String reason(Exception failure) {
+        return Messages.of(failure)
+                + (failure.getCause() == null
+                        ? ""
+                        : " (" + Printable.of(failure.getCause().toString()) + ")");
+    }
+}

@@ -1,0 +1,117 @@
+package carousel.shell.internal.bundle;
+
+import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
+import carousel.text.command.CommandFailure;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.startlevel.FrameworkStartLevel;
+import org.osgi.framework.wiring.FrameworkWiring;
+
+/** Finds the bundles that the arguments of a command name. */
+public record Bundles(BundleContext context) {
+    private static final int MAX_SUGGESTIONS = 5;
+
+    List<Bundle> all() {
+        return List.of(context.getBundles());
+    }
+
+    /** Finds a bundle by its id, its symbolic name, or NAME/VERSION. A name alone selects the highest version. */
+    public Optional<Bundle> find(String argument) {
+        if (argument.matches("[0-9]{1,18}")) {
+            return Optional.ofNullable(context.getBundle(Long.parseLong(argument)));
+        }
+        return all().stream()
+                .filter(bundle -> argument.equals(bundle.getSymbolicName())
+                        || argument.equals(bundle.getSymbolicName() + "/" + bundle.getVersion()))
+                .max(Comparator.comparing(Bundle::getVersion));
+    }
+
+    Bundle require(String argument) throws CommandFailure {
+        return find(argument).orElseThrow(() -> {
+            List<String> similar =
+                    containing(argument).stream().map(Bundles::name).toList();
+            String advice = similar.isEmpty() || similar.size() > MAX_SUGGESTIONS
+                    ? "Run \"bundle:list\" for the names and ids."
+                    : "Did you mean " + String.join(" or ", similar) + "?";
+            return new CommandFailure("There is no bundle \"" + Printable.of(argument) + "\". " + advice);
+        });
+    }
+
+    /** Returns the named bundles, or all if none is named. Fails before a command has changed any of them. */
+    List<Bundle> select(List<String> arguments) throws CommandFailure {
+        List<Bundle> selected = new ArrayList<>();
+        for (String argument : arguments) {
+            selected.add(require(argument));
+        }
+        return arguments.isEmpty() ? all() : selected;
+    }
+
+    /** Returns the bundles whose symbolic name or title contains a text, in any case. */
+    List<Bundle> containing(String text) {
+        return all().stream()
+                .filter(bundle -> (name(bundle) + "\n"
+                                + Objects.toString(bundle.getHeaders().get(Constants.BUNDLE_NAME), ""))
+                        .toLowerCase(Locale.ROOT)
+                        .contains(text.toLowerCase(Locale.ROOT)))
+                .toList();
+    }
+
+    FrameworkWiring wiring() {
+        return context.getBundle(0).adapt(FrameworkWiring.class);
+    }
+
+    FrameworkStartLevel levels() {
+        return context.getBundle(0).adapt(FrameworkStartLevel.class);
+    }
+
+    static String name(Bundle bundle) {
+        return Printable.of(Objects.requireNonNullElse(bundle.getSymbolicName(), bundle.getLocation()));
+    }
+
+    static int level(Bundle bundle) {
+        return bundle.adapt(BundleStartLevel.class).getStartLevel();
+    }
+
+    static boolean isFragment(Bundle bundle) {
+        return bundle.getHeaders().get(Constants.FRAGMENT_HOST) != null;
+    }
+
+    static String state(Bundle bundle) {
+        return switch (bundle.getState()) {
+            case Bundle.INSTALLED -> "Installed";
+            case Bundle.RESOLVED -> "Resolved";
+            case Bundle.STARTING -> "Starting";
+            case Bundle.ACTIVE -> "Active";
+            case Bundle.STOPPING -> "Stopping";
+            default -> "Uninstalled";
+        };
+    }
+
+    static String title(Bundle bundle) {
+        return name(bundle) + " " + bundle.getVersion() + " (" + bundle.getBundleId() + ")";
+    }
+
+    static JsonObject json(Bundle bundle) {
+        return new JsonObject()
+                .with("id", bundle.getBundleId())
+                .with("name", name(bundle))
+                .with("version", bundle.getVersion())
+                .with("state", state(bundle).toLowerCase(Locale.ROOT))
+                .with("start_level", level(bundle))
+                .with("location", bundle.getLocation());
+    }
+
+    static String jsonList(Stream<JsonObject> bundles) {
+        return new JsonObject().with("bundles", bundles.toList()).text();
+    }
+}
