@@ -3,6 +3,8 @@ package carousel.administration.internal;
 import carousel.administration.internal.Entry.Setting;
 import carousel.api.node.Node;
 import carousel.text.Json.JsonObject;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,16 +25,18 @@ import org.osgi.service.component.annotations.Reference;
         property = {"osgi.command.scope=carousel", "osgi.command.function=config"})
 public final class ConfigCommand {
     private static final String USAGE = """
-            config [--group GROUP] [--json] [-h] [list [PID]]
-            config [--group GROUP] [--json] set PID KEY=VALUE...
-            config [--group GROUP] [--json] unset PID [KEY...]
+            Lists and changes the Config Admin settings that all nodes share.
 
-            Lists and changes the Config Admin configurations that all nodes share. unset without KEY removes all keys.
-            options:
-              PID            the configuration's id, or FACTORY~NAME for a factory configuration
-              --group GROUP  only for nodes that list GROUP in etc/carousel.administration.cfg; default all
-              --json         print one JSON object instead of lines
-              -h             display this help
+            Usage:
+              config [list [PID]]          List the settings.
+              config set PID KEY=VALUE...  Set keys.
+              config unset PID [KEY...]    Remove these keys, or all keys.
+
+            PID is the configuration's id, or FACTORY~NAME for a factory configuration.
+
+            Options:
+              --group NAME  Select the nodes that list this group in carousel.administration.cfg (default: all).
+              --json        Print JSON.
 
             Examples:
               config set com.example.orders limit=100 'greeting=good day'
@@ -60,39 +64,37 @@ public final class ConfigCommand {
 
     @Descriptor(USAGE)
     public void config(@Descriptor("options") String[] commandLine)
-            throws AdministrationException, InterruptedException {
-        CommandArguments arguments = CommandArguments.parse("config", commandLine, GROUP);
-        if (arguments.help()) {
+            throws CommandFailure, AdministrationException, InterruptedException {
+        CommandLine arguments = CommandLine.parse(USAGE, commandLine);
+        if (arguments.isHelp()) {
             Report.print(System.out, USAGE);
             return;
         }
         Initiator initiator = administration.initiator();
-        String group = Settings.group(arguments.values().getOrDefault(GROUP, Settings.ALL));
+        String group = Settings.group(arguments.value(GROUP).orElse(Settings.ALL));
         List<String> operands = arguments.operands();
-        String action = operands.isEmpty() ? "list" : operands.get(0);
-        if (action.equals("list") && operands.size() <= 2) {
+        String action = arguments.subcommand();
+        if (action.equals("list")) {
             list(
-                    Report.of(node, arguments.json()),
+                    Report.of(node, arguments.isJson()),
                     initiator.catalogue().settings().stream()
-                            .filter(setting -> !arguments.values().containsKey(GROUP)
-                                    || setting.group().equals(group))
                             .filter(setting ->
-                                    operands.size() < 2 || setting.pid().equals(operands.get(1)))
+                                    !arguments.has(GROUP) || setting.group().equals(group))
+                            .filter(setting ->
+                                    operands.isEmpty() || setting.pid().equals(operands.get(0)))
                             .toList());
-        } else if ((action.equals("set") && operands.size() > 2) || (action.equals("unset") && operands.size() > 1)) {
-            String pid = pid(operands.get(1));
-            List<String> rest = operands.subList(2, operands.size());
+        } else {
+            String pid = pid(operands.get(0));
+            List<String> rest = operands.subList(1, operands.size());
             Outcome outcome = action.equals("set")
                     ? initiator.set(group, pid, properties(arguments, rest))
                     : initiator.unset(group, pid, rest);
-            Report.of(node, arguments.json())
+            Report.of(node, arguments.isJson())
                     .outcome(
                             pid + " of the group " + group,
                             "changed",
                             new JsonObject().with("group", group).with("pid", pid),
                             outcome);
-        } else {
-            throw arguments.usageError("list [PID], set PID KEY=VALUE... or unset PID [KEY...]");
         }
     }
 
@@ -107,13 +109,13 @@ public final class ConfigCommand {
         return Settings.name("PID", text);
     }
 
-    private static Map<String, String> properties(CommandArguments arguments, List<String> pairs)
-            throws AdministrationException {
+    private static Map<String, String> properties(CommandLine arguments, List<String> pairs)
+            throws CommandFailure, AdministrationException {
         Map<String, String> properties = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (String pair : pairs) {
             String[] keyAndValue = pair.split("=", 2);
             if (keyAndValue.length != 2) {
-                throw arguments.usageError("KEY=VALUE, not \"" + Report.printable(pair) + "\"");
+                throw arguments.usageError("expected KEY=VALUE, not \"" + Report.printable(pair) + "\"");
             }
             String key = Settings.name("key", keyAndValue[0]);
             if (RESERVED.contains(key.toLowerCase(Locale.ROOT))) {

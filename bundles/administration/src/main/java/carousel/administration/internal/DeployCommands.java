@@ -4,11 +4,13 @@ import carousel.administration.internal.Entry.Deployed;
 import carousel.api.cpg.GroupMember;
 import carousel.api.node.Node;
 import carousel.text.Json.JsonObject;
+import carousel.text.command.CallerDirectory;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
 import org.osgi.service.component.annotations.Activate;
@@ -22,20 +24,36 @@ import org.osgi.service.component.annotations.Reference;
         service = DeployCommands.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=deploy", "osgi.command.function=undeploy"})
 public final class DeployCommands {
-    private static final String USAGE = """
-            deploy [--json] [-h] [FILE]
-            undeploy [--json] [-h] NAME
+    private static final String DEPLOY = """
+            Deploys a bundle on all nodes, or lists the deployed bundles.
 
-            deploy sends a bundle to all nodes, checks it on each, and starts it node by node, replacing any earlier version.
-            Without FILE, it lists the deployed bundles and where they run. undeploy removes a bundle by its symbolic name.
+            Usage:
+              deploy       List the deployed bundles and where they run.
+              deploy FILE  Check the bundle on each node, and start it node by node.
+
+            The bundle replaces any earlier version.
             If a node fails or you press Ctrl-C, all nodes roll the change back.
-            options:
-              --json  print one JSON object instead of lines
-              -h      display this help
+
+            Options:
+              --json  Print JSON.
 
             Examples:
               deploy /srv/orders-1.2.0.jar
-              deploy --json
+              deploy --json""";
+
+    private static final String UNDEPLOY = """
+            Removes a deployed bundle from all nodes.
+
+            Usage:
+              undeploy BUNDLE
+
+            BUNDLE is a symbolic name.
+            If a node fails or you press Ctrl-C, all nodes roll the change back.
+
+            Options:
+              --json  Print JSON.
+
+            Examples:
               undeploy com.example.orders""";
 
     private final Administration administration;
@@ -47,30 +65,26 @@ public final class DeployCommands {
         this.node = node;
     }
 
-    @Descriptor(USAGE)
+    @Descriptor(DEPLOY)
     public void deploy(CommandSession session, @Descriptor("options") String[] commandLine)
-            throws AdministrationException, InterruptedException {
-        CommandArguments arguments = CommandArguments.parse("deploy", commandLine);
-        if (arguments.help()) {
-            Report.print(System.out, USAGE);
+            throws CommandFailure, AdministrationException, InterruptedException {
+        CommandLine arguments = CommandLine.parse(DEPLOY, commandLine);
+        if (arguments.isHelp()) {
+            Report.print(System.out, DEPLOY);
             return;
         }
-        if (arguments.operands().size() > 1) {
-            throw arguments.usageError("one file");
-        }
         Initiator initiator = administration.initiator();
-        Report report = Report.of(node, arguments.json());
+        Report report = Report.of(node, arguments.isJson());
         if (arguments.operands().isEmpty()) {
             list(initiator, report);
             return;
         }
-        Path workingDirectory =
-                Path.of(Objects.toString(session.get("tool_directory"), "")).toAbsolutePath();
+        Path workingDirectory = CallerDirectory.of(session::get).toAbsolutePath();
         BundleFile file =
                 BundleFile.read(workingDirectory.resolve(arguments.operands().get(0)));
         Outcome outcome = initiator.deploy(file, member -> report.line(member, "started"));
         // Create a new report, because the ring membership may have changed during the deployment.
-        Report.of(node, arguments.json())
+        Report.of(node, arguments.isJson())
                 .outcome(
                         file.name() + " " + file.version(),
                         "deployed",
@@ -78,21 +92,18 @@ public final class DeployCommands {
                         outcome);
     }
 
-    @Descriptor(USAGE)
+    @Descriptor(UNDEPLOY)
     public void undeploy(@Descriptor("options") String[] commandLine)
-            throws AdministrationException, InterruptedException {
-        CommandArguments arguments = CommandArguments.parse("undeploy", commandLine);
-        if (arguments.help()) {
-            Report.print(System.out, USAGE);
+            throws CommandFailure, AdministrationException, InterruptedException {
+        CommandLine arguments = CommandLine.parse(UNDEPLOY, commandLine);
+        if (arguments.isHelp()) {
+            Report.print(System.out, UNDEPLOY);
             return;
         }
-        if (arguments.operands().size() != 1) {
-            throw arguments.usageError("the symbolic name of one bundle");
-        }
         String name = arguments.operands().get(0);
-        Report report = Report.of(node, arguments.json());
+        Report report = Report.of(node, arguments.isJson());
         Outcome outcome = administration.initiator().undeploy(name, member -> report.line(member, "removed"));
-        Report.of(node, arguments.json()).outcome(name, "undeployed", new JsonObject().with("bundle", name), outcome);
+        Report.of(node, arguments.isJson()).outcome(name, "undeployed", new JsonObject().with("bundle", name), outcome);
     }
 
     private static void list(Initiator initiator, Report report) throws AdministrationException, InterruptedException {

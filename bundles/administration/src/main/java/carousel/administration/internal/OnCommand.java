@@ -3,6 +3,8 @@ package carousel.administration.internal;
 import carousel.api.cpg.GroupMember;
 import carousel.api.node.Node;
 import carousel.text.Json.JsonObject;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,18 +21,20 @@ import org.osgi.service.component.annotations.Reference;
         property = {"osgi.command.scope=carousel", "osgi.command.function=on"})
 public final class OnCommand {
     private static final String USAGE = """
-            on [--timeout SECONDS] [--json] [-h] all|NODE[,NODE...] 'COMMAND'
+            Runs a shell command on several nodes concurrently, and prints their output.
 
-            Runs a shell command on several nodes concurrently and prints their output. Exits with 1 if it fails on any node.
-            options:
-              NODE               a node's name or id
-              --timeout SECONDS  interrupt the command after this time, 1 to 3600, default 30
-              --json             print one JSON object instead of lines
-              -h                 display this help
+            Usage:
+              on [OPTIONS] all|NODE[,NODE...] 'COMMAND'
+
+            NODE is a name or an id. Exits with 1 if the command fails on any node.
+
+            Options:
+              --timeout SECONDS  Interrupt the command after this time, 1 to 3600 (default: 30).
+              --json             Print JSON.
 
             Examples:
               on all ring
-              on node2,3 'cmapctl -g totem.token'""";
+              on node2,3 'log:display | grep -i token'""";
 
     private static final int MAX_TIMEOUT_SECONDS = 3600;
     private static final int MAX_LINE_CHARACTERS = 65_536;
@@ -45,19 +49,21 @@ public final class OnCommand {
     }
 
     @Descriptor(USAGE)
-    public void on(@Descriptor("options") String[] commandLine) throws AdministrationException, InterruptedException {
-        CommandArguments arguments = CommandArguments.parse("on", commandLine, "--timeout");
-        if (arguments.help()) {
+    public void on(@Descriptor("options") String[] commandLine)
+            throws CommandFailure, AdministrationException, InterruptedException {
+        CommandLine arguments = CommandLine.parse(USAGE, commandLine);
+        if (arguments.isHelp()) {
             Report.print(System.out, USAGE);
             return;
         }
         String line = line(arguments);
+        int timeoutSeconds = (int) arguments.number("--timeout", 1, MAX_TIMEOUT_SECONDS, 30);
         Initiator initiator = administration.initiator();
-        Report report = Report.of(node, arguments.json());
+        Report report = Report.of(node, arguments.isJson());
         String choice = arguments.operands().get(0);
         boolean isAll = choice.equals("all");
         List<GroupMember> nodes = isAll ? initiator.nodes() : report.names().choose(choice, initiator.nodes());
-        Map<GroupMember, Reply> replies = initiator.run(nodes, line, timeoutSeconds(arguments));
+        Map<GroupMember, Reply> replies = initiator.run(nodes, line, timeoutSeconds);
 
         List<JsonObject> results = new ArrayList<>();
         replies.forEach((member, reply) -> {
@@ -74,23 +80,14 @@ public final class OnCommand {
         report.requireDone("The command failed on ", replies);
     }
 
-    private static String line(CommandArguments arguments) throws AdministrationException {
-        if (arguments.operands().size() != 2 || arguments.operands().get(1).isBlank()) {
-            throw arguments.usageError("the nodes, and one command in quotes");
+    private static String line(CommandLine arguments) throws CommandFailure {
+        if (arguments.operands().get(1).isBlank()) {
+            throw arguments.usageError("expected the nodes, and one command in quotes");
         }
         String line = arguments.operands().get(1);
         if (line.length() > MAX_LINE_CHARACTERS) {
-            throw arguments.usageError("a command of at most " + MAX_LINE_CHARACTERS + " characters");
+            throw arguments.usageError("expected a command of at most " + MAX_LINE_CHARACTERS + " characters");
         }
         return line;
-    }
-
-    private static int timeoutSeconds(CommandArguments arguments) throws AdministrationException {
-        String seconds = arguments.values().getOrDefault("--timeout", "30");
-        if (!seconds.matches("[1-9][0-9]{0,3}") || Integer.parseInt(seconds) > MAX_TIMEOUT_SECONDS) {
-            throw arguments.usageError(
-                    "a timeout of 1 to " + MAX_TIMEOUT_SECONDS + " seconds, not \"" + Report.printable(seconds) + "\"");
-        }
-        return Integer.parseInt(seconds);
     }
 }

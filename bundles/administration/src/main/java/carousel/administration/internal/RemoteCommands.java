@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import org.apache.felix.gogo.runtime.CommandNotFoundException;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
+import org.apache.felix.service.command.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,7 +101,10 @@ final class RemoteCommands {
 
     private static Exit execute(CommandSession session, String line, Capture output) {
         try {
-            Object result = session.execute(line);
+            // The node's shell adds its built-in commands, such as grep. Without it, Gogo runs the line.
+            Object result = session.get("shell:eval") instanceof Function shell
+                    ? shell.execute(session, List.of(line))
+                    : session.execute(line);
             if (result != null) {
                 String text = session.format(result, Converter.INSPECT).toString();
                 output.write((text.endsWith("\n") ? text : text + "\n").getBytes(StandardCharsets.UTF_8));
