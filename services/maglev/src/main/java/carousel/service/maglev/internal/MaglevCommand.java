@@ -9,9 +9,10 @@ import carousel.service.maglev.internal.control.MaglevService;
 import carousel.service.maglev.internal.control.MaglevService.Report;
 import carousel.service.maglev.internal.control.NodeCondition;
 import carousel.text.Json;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.felix.service.command.Descriptor;
@@ -27,22 +28,30 @@ import org.osgi.service.component.annotations.Reference;
         property = {"osgi.command.scope=carousel", "osgi.command.function=maglev"})
 public final class MaglevCommand {
     private static final String USAGE = """
-            carousel:maglev [state]                          Shows the problems, data planes, addresses and backends.
-            carousel:maglev table                            Shows a summary of each pool's lookup table.
-            carousel:maglev flows                            Shows the flow and packet counts of each backend.
-            carousel:maglev lookup SOURCE DESTINATION [udp]  Shows where a packet would be forwarded, and why.
-            carousel:maglev replay IN OUT                    Forwards the packets of one pcap file into another.
-            carousel:maglev drain BACKEND                    Gives a backend no new flows. It keeps its existing ones.
-            carousel:maglev disable BACKEND                  Gives a backend no packets.
-            carousel:maglev enable BACKEND                   Reverts drain and disable.
-            carousel:maglev weight BACKEND WEIGHT            Sets a backend's share of the new flows, 0 to 65535.
-            carousel maglev import FILE...                   Translates keepalived.conf. Run it outside the shell.
+            Shows the load balancer, and takes backends out of service or back in.
+
+            Usage:
+              maglev [state] [--json]       Show the problems, data planes, addresses and backends.
+              maglev table [--json]         Show a summary of each pool's lookup table.
+              maglev flows [--json]         Show the flow and packet counts of each backend.
+              maglev lookup|way SOURCE DESTINATION [PROTOCOL] [--json]
+                                            Show where a packet would be forwarded, and why.
+              maglev replay FILE FILE       Forward the packets of the first pcap file into the second.
+              maglev drain BACKEND          Give a backend no new flows. It keeps its existing ones.
+              maglev disable BACKEND        Give a backend no packets.
+              maglev enable BACKEND         Revert drain and disable.
+              maglev weight BACKEND WEIGHT  Set a backend's share of the new flows, 0 to 65535.
 
             BACKEND is a backend's name or address. POOL/BACKEND limits the change to one pool.
-            --json   Prints JSON. Available for state, table, flows and lookup.
+            PROTOCOL is tcp (default) or udp. "way" is a deprecated alias of "lookup".
+            Outside the shell, "carousel maglev import FILE..." translates keepalived.conf.
 
-            Example: carousel:maglev lookup 10.9.1.5:51000 192.0.2.10:80
-            "way" is a deprecated alias of "lookup".""";
+            Options:
+              --json  Print JSON.
+
+            Examples:
+              maglev lookup 10.9.1.5:51000 192.0.2.10:80
+              maglev drain web/10.77.0.11""";
 
     private final Installer installer;
     private final MaglevService service;
@@ -59,30 +68,19 @@ public final class MaglevCommand {
 
     @Descriptor(USAGE)
     public String maglev(@Descriptor("options") String[] commandLine)
-            throws IOException, InterruptedException, ExecutionException {
-        List<String> operands = new ArrayList<>(List.of(commandLine));
-        boolean json = operands.removeIf("--json"::equals);
-        String subcommand = operands.isEmpty() ? "state" : operands.get(0);
-        int count = Math.max(1, operands.size());
-        if (subcommand.equals("--help") || subcommand.equals("-h")) {
+            throws CommandFailure, IOException, InterruptedException, ExecutionException {
+        CommandLine line = CommandLine.parse(USAGE, commandLine);
+        if (line.isHelp()) {
             return USAGE;
         }
-        boolean isValid = switch (subcommand) {
-            case "state", "table", "flows" -> count == 1;
-            case "lookup", "way" -> count == 3 || count == 4;
-            case "replay", "weight" -> count == 3 && !json;
-            case "drain", "disable", "enable" -> count == 2 && !json;
-            default -> false;
-        };
-        if (!isValid) {
-            throw new IllegalArgumentException("Invalid arguments. Usage:\n" + USAGE);
-        }
+        String subcommand = line.subcommand();
+        List<String> operands = line.operands();
         return switch (subcommand) {
-            case "drain" -> change(BackendChange.drain(operands.get(1)));
-            case "disable" -> change(BackendChange.disable(operands.get(1)));
-            case "enable" -> change(BackendChange.enable(operands.get(1)));
-            case "weight" -> change(BackendChange.weight(operands.get(1), operands.get(2)));
-            default -> inspect(subcommand, operands, json);
+            case "drain" -> change(BackendChange.drain(operands.get(0)));
+            case "disable" -> change(BackendChange.disable(operands.get(0)));
+            case "enable" -> change(BackendChange.enable(operands.get(0)));
+            case "weight" -> change(BackendChange.weight(operands.get(0), operands.get(1)));
+            default -> inspect(subcommand, operands, line.isJson());
         };
     }
 
@@ -116,7 +114,7 @@ public final class MaglevCommand {
             }
             case "lookup", "way" -> {
                 FlowQuery query = FlowQuery.parse(
-                        operands.get(1), operands.get(2), operands.size() == 4 ? operands.get(3) : "tcp");
+                        operands.get(0), operands.get(1), operands.size() == 3 ? operands.get(2) : "tcp");
                 if (query.usesNat(state)) {
                     throw new IllegalArgumentException("The kernel selects the backend for an address with NAT. "
                             + "\"conntrack -L\" lists its connections.");
@@ -124,7 +122,7 @@ public final class MaglevCommand {
                 LookupView view = lookup(query.packet(), state);
                 yield json ? Json.line(view.json()) : view.text();
             }
-            case "replay" -> Replay.run(operands.get(1), operands.get(2), state);
+            case "replay" -> Replay.run(operands.get(0), operands.get(1), state);
             default -> {
                 StateView view = new StateView(condition, report, installer.counters());
                 yield json ? Json.line(view.json()) : view.text();

@@ -117,12 +117,12 @@ class MaglevCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "stat | Invalid arguments. Usage:",
-                "drain | Invalid arguments. Usage:",
+                "table 1 | maglev: unexpected argument \"1\"; see maglev -h",
+                "drain | maglev: missing argument, expected BACKEND; see maglev -h",
                 "weight 10.77.0.11 65536 | The weight is \"65536\", expected a number from 0 to 65535.",
                 "enable 10.77.0.99 | There is no backend \"10.77.0.99\". Run \"carousel maglev\" to list the backends.",
-                "lookup 10.9.1.5:51000 | Invalid arguments. Usage:",
-                "replay /in /out --json | Invalid arguments. Usage:",
+                "lookup 10.9.1.5:51000 | maglev: missing argument, expected DESTINATION; see maglev -h",
+                "replay /in /out --json | maglev: option '--json' does not apply to \"maglev replay FILE FILE\"; see maglev -h",
                 "lookup 10.9.1.5 192.0.2.10:80 | \"10.9.1.5\" is not an address with a port, such as 10.9.1.5:51000 or [2001:db8::5]:51000.",
                 "lookup 10.9.1.5:65536 192.0.2.10:80 | The port is 65536, expected at most 65535.",
                 "lookup 10.9.1.5:1 192.0.2.10:80 icmp | The protocol is \"icmp\", expected tcp or udp.",
@@ -130,7 +130,7 @@ class MaglevCommandTest {
             })
     void reportsUsageErrors(String arguments, String expected) {
         balancer.configure();
-        String message = assertThrows(IllegalArgumentException.class, () -> run(arguments.split(" ", -1)))
+        String message = assertThrows(Exception.class, () -> run(arguments.split(" ", -1)))
                 .getMessage();
         assertEquals(expected, String.valueOf(message).lines().findFirst().orElse(""));
     }
