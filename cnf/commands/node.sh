@@ -168,13 +168,17 @@ stop() {
 
 help_status() {
     cat << 'END'
-./carousel status [NAME]
+./carousel status [NAME] [--json]
 Prints whether a node is running, its process id and the state of its ring.
 Exit status: 0 running, 1 running but its shell does not respond, 2 usage error, 3 not running.
 END
 }
 
 status() {
+    case $#:$* in
+        1:--json) exec "$root/carousel" ring --json ;;
+        2:*" --json") exec "$root/carousel" ring --instance "$1" --json ;;
+    esac
     [ $# -le 1 ] || misuse "status takes one name"
     use_instance "${1:-default}"
     if ! is_running; then
@@ -224,7 +228,7 @@ shell() {
 help_tool() {
     case $command in
         *tool | *ctl) what="Works like corosync-$command, with the same options, output and exit statuses" ;;
-        *) what="Runs the command carousel:$command in the shell of a running node" ;;
+        *) what="Runs the command $command in the shell of a running node" ;;
     esac
     cat << END
 ./carousel $command [--instance NAME] [OPTIONS]
@@ -236,19 +240,42 @@ END
 # A command of the node's shell as a program of its own.
 tool() {
     name=default
-    if [ "${1:-}" = --help ]; then
-        help_tool
-        return
-    fi
     if [ "${1:-}" = --instance ]; then
         [ $# -ge 2 ] || misuse "--instance needs a name"
         name=$2
         shift 2
     fi
     use_instance "$name"
+    if [ "${1:-}" = --help ] && ! is_running; then
+        help_tool
+        return
+    fi
     is_running || fail 3 "instance \"$name\" is not running; start it with ./carousel start -n $name"
     distribution_of_instance
     exec "$distribution/bin/carousel-shell" --state "$state" --tool "$command" -- "$@"
+}
+
+# Runs a command that only a running node can know, such as one of a deployed bundle.
+unlisted_tool() {
+    name=default
+    if [ "${1:-}" = --instance ] && [ $# -ge 2 ]; then
+        name=$2
+        shift 2
+    fi
+    use_instance "$name"
+    is_running || fail 2 "unknown command \"$command\", and instance \"$name\" is not running (see \"./carousel help\")"
+    distribution_of_instance
+    exec "$distribution/bin/carousel" "$command" --state "$state" "$@"
+}
+
+cluster() {
+    case ${1:-} in
+        "" | init | join | -h | --help)
+            build_distribution standard
+            exec "$distribution/bin/carousel" cluster "$@"
+            ;;
+        *) tool "$@" ;;
+    esac
 }
 
 check() {

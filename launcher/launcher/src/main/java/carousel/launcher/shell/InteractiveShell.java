@@ -30,11 +30,13 @@ final class InteractiveShell {
         try (Terminal terminal =
                 TerminalBuilder.builder().system(true).provider("exec").build()) {
             terminal.handle(Terminal.Signal.INT, signal -> interrupt());
-            terminal.writer().println(connection.version() + " on " + connection.nodeName() + "; press Ctrl-D to exit");
+            terminal.writer()
+                    .println(connection.version() + " on " + connection.nodeName()
+                            + "; type \"help\" for the commands, or press Ctrl-D to exit");
             LineReader reader = reader(terminal);
             TerminalRunner run = new TerminalRunner(connection, terminal);
             String line = next(reader);
-            while (line != null) {
+            while (line != null && !line.strip().matches("exit|logout")) {
                 if (!line.isBlank()) {
                     run.run(line, terminal.output(), terminal.output());
                 }
@@ -70,7 +72,8 @@ final class InteractiveShell {
     private void complete(ParsedLine line, List<Candidate> candidates) {
         try {
             connection.complete(line.line(), line.cursor()).stream()
-                    .map(Candidate::new)
+                    // No space follows a directory, so that the next Tab continues inside it.
+                    .map(word -> new Candidate(word, word, null, null, null, null, !word.endsWith("/")))
                     .forEach(candidates::add);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

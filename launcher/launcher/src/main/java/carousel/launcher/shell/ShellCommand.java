@@ -40,7 +40,9 @@ import picocli.CommandLine.Parameters;
         })
 public final class ShellCommand implements Callable<Integer> {
     private static final int FAILED = 1;
+    private static final int USAGE_ERROR = 2;
     private static final int NODE_ABSENT = 3;
+    private static final int NOT_FOUND = 127;
 
     /** The exit status for a closed output pipe: 128 + SIGPIPE, as shells report it for Corosync's tools. */
     private static final int OUTPUT_FAILED = 141;
@@ -69,6 +71,11 @@ public final class ShellCommand implements Callable<Integer> {
     @Option(names = "--interactive", hidden = true, description = "standard input and output are a terminal")
     private boolean interactive;
 
+    @Option(names = "--unlisted", hidden = true, description = "the tool is a typing error, unless a node provides it")
+    private boolean isUnlisted;
+
+    private boolean wasConnected;
+
     private final OutputStream output = new StandardOutput();
 
     private ShellCommand() {}
@@ -80,6 +87,19 @@ public final class ShellCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (tool != null && !tool.matches("[A-Za-z_][\\w:.-]*")) {
+            return unknownTool();
+        }
+        int status = run();
+        return isUnlisted && (!wasConnected || status == NOT_FOUND) ? unknownTool() : status;
+    }
+
+    private int unknownTool() {
+        System.err.println("carousel: unknown command \"" + tool + "\" (\"carousel help\" lists the commands)");
+        return USAGE_ERROR;
+    }
+
+    private int run() {
         try {
             Path directory =
                     state != null ? state : RunningNodes.only(RunningNodes.stateDirectories(RunningNodes.SOCKETS));
@@ -98,12 +118,17 @@ public final class ShellCommand implements Callable<Integer> {
 
     private int connectAndRun(Path directory) throws IOException, NodeAbsentException {
         try (ShellConnection connection = ShellConnection.open(directory)) {
+            wasConnected = true;
             if (tool != null) {
                 return interactive && VIEWS.contains(tool)
                         ? onTerminal(connection, tool, ToolRunner.command(tool, arguments))
                         : new ToolRunner(connection, System.in)
                                 .run(tool, arguments, Path.of("").toAbsolutePath(), output, System.err);
             }
+            connection.execute(
+                    ToolRunner.directoryVariable(Path.of("").toAbsolutePath()),
+                    OutputStream.nullOutputStream(),
+                    System.err);
             if (line != null) {
                 return interactive ? onTerminal(connection, line, line) : connection.execute(line, output, System.err);
             }

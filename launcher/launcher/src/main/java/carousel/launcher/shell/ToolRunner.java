@@ -34,7 +34,10 @@ final class ToolRunner {
      */
     int run(String tool, List<String> arguments, Path directory, OutputStream output, OutputStream errors)
             throws IOException {
-        byte[] bytes = arguments.contains("-") ? input.readNBytes(MAX_INPUT_BYTES) : null;
+        byte[] bytes = arguments.contains("-") ? input.readNBytes(MAX_INPUT_BYTES + 1) : null;
+        if (bytes != null && bytes.length > MAX_INPUT_BYTES) {
+            throw new IOException("standard input has more than " + MAX_INPUT_BYTES + " bytes; name a file instead");
+        }
         OutputStream watched =
                 tracksChanges(tool, arguments) ? new FirstWriteHook(output, this::startAwaitingQuit) : output;
         int status = connection.execute(line(tool, arguments, directory, bytes), watched, errors);
@@ -48,13 +51,18 @@ final class ToolRunner {
 
     /** Builds the command line for the node's shell, including the working directory and the input. */
     static String line(String tool, List<String> arguments, Path directory, byte @Nullable [] input) {
-        return "tool_directory=" + quoted(directory.toString()) + "; "
+        return directoryVariable(directory) + "; "
                 + (input == null ? "" : "tool_input=" + quoted(HexFormat.of().formatHex(input)) + "; ")
                 + command(tool, arguments);
     }
 
+    static String directoryVariable(Path directory) {
+        return "tool_directory=" + quoted(directory.toString());
+    }
+
+    /** Builds the call. SCOPE makes a node of an earlier release also prefer carousel:config to scr:config. */
     static String command(String tool, List<String> arguments) {
-        return "carousel:" + tool + " "
+        return "SCOPE='carousel:*'; " + tool + " "
                 + arguments.stream().map(ToolRunner::quoted).collect(Collectors.joining(" "));
     }
 
