@@ -186,9 +186,11 @@ public record LogLevels(Services services) {
     private Cmap cmap() throws CommandFailure, InterruptedException {
         Cmap cmap = services.require(Cmap.class, "carousel.service.cmap");
         // A satellite's cmap would show and change the levels of its parent.
-        if (!Responses.await(cmap.entries(CmapMap.ICMAP, "runtime.satellite."), Responses.NO_RESPONSE).isEmpty()) {
-            throw new CommandFailure("A satellite takes its log levels only from the section \"logging\" of its corosync.conf."
-                    + " To change them, edit that file and run \"reload\".");
+        if (!Responses.await(cmap.entries(CmapMap.ICMAP, "runtime.satellite."), Responses.NO_RESPONSE)
+                .isEmpty()) {
+            throw new CommandFailure(
+                    "A satellite takes its log levels only from the section \"logging\" of its corosync.conf."
+                            + " To change them, edit that file and run \"reload\".");
         }
         return cmap;
     }
