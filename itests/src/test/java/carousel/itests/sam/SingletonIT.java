@@ -1,0 +1,202 @@
+package carousel.itests.sam;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.Soak;
+import carousel.itests.fixture.UnpackedNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests a singleton with a floating address on real nodes. Its instances ignore SIGTERM and lock one shared file, so
+ * the kernel detects even the shortest overlap.
+ */
+@Timeout(600)
+class SingletonIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final String ADDRESS = "10.77.0.200";
+
+    private static final String PROGRAM = """
+            trap '' TERM
+            exec 9>> starts
+            flock -n 9 && result=alone || result=overlap
+            echo "$NODE $CAROUSEL_SAM_FENCING_TOKEN $(id -un)-$result" >&9
+            [ -e "broken$NODE" ] || exec sleep 600
+            """;
+
+    private static final String SECTIONS = """
+            sam {
+                application {
+                    name: web
+                    command: sh program
+                    working_dir: %s
+                    user: nobody
+                    singleton: yes
+                    stop_timeout: 2500
+                    environment {
+                        NODE: %d
+                    }
+                }
+            }
+            maglev {
+                floating {
+                    web {
+                        addr: %s
+                        application: web
+                    }
+                }
+            }
+            """;
+
+    @TempDir
+    Path directory;
+
+    private NamespaceRing ring;
+    private long lastToken;
+
+    /** Starts the nodes, and adds both sections by a reload. */
+    private void start(int size, String quorumKeys) throws Exception {
+        Optional<String> missing = NamespaceRing.missing(0);
+        assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.writeString(directory.resolve("program"), PROGRAM);
+        Files.setPosixFilePermissions(
+                Files.createFile(directory.resolve("starts")), PosixFilePermissions.fromString("rw-rw-rw-"));
+        Path distribution = Files.createDirectory(directory.resolve("distribution"));
+        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), distribution);
+        ring = NamespaceRing.started(distribution, directory, 0, size, (nodes, id) -> {
+            Path file = nodes.configuration(id);
+            Files.writeString(file, Files.readString(file).replace("quorum {", "quorum {\n" + quorumKeys));
+        });
+        ring.awaitRing(IntStream.rangeClosed(1, size).boxed().toArray(Integer[]::new));
+        for (int id = 1; id <= size; id++) {
+            Files.writeString(
+                    ring.configuration(id), SECTIONS.formatted(directory, id, ADDRESS), StandardOpenOption.APPEND);
+        }
+        ring.node(1).shell("carousel:reload");
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        if (ring != null) {
+            ring.close();
+        }
+    }
+
+    private List<String> starts() throws IOException {
+        return Files.readAllLines(directory.resolve("starts"));
+    }
+
+    private boolean hasAddress(int id) throws Exception {
+        return ring.cluster()
+                .run("exec", Integer.toString(id), "ip", "-o", "address")
+                .contains(ADDRESS + "/");
+    }
+
+    /** Waits until a node other than {@code excluded} has a new instance and the address. Checks all starts so far. */
+    private int awaitNewOwner(int excluded) throws Exception {
+        Await.until(
+                "a new instance has started",
+                TIMEOUT,
+                () -> starts().stream()
+                        .map(line -> line.split(" ", -1))
+                        .anyMatch(fields ->
+                                Integer.parseInt(fields[0]) != excluded && Long.parseLong(fields[1]) > lastToken));
+        List<String> starts = starts();
+        lastToken = 0;
+        for (String line : starts) {
+            String[] fields = line.split(" ", -1);
+            assertEquals("nobody-alone", fields[2], starts.toString());
+            assertTrue(Long.parseLong(fields[1]) > lastToken, starts.toString());
+            lastToken = Long.parseLong(fields[1]);
+        }
+        int owner = Integer.parseInt(starts.get(starts.size() - 1).split(" ", -1)[0]);
+        Await.until("the address is on node " + owner, TIMEOUT, () -> hasAddress(owner));
+        if (excluded != 0) {
+            Await.until("the address has left node " + excluded, TIMEOUT, () -> !hasAddress(excluded));
+        }
+        return owner;
+    }
+
+    private void awaitOutput(int id, String command, String text) throws InterruptedException {
+        Await.untilAsserted(command + " prints " + text, TIMEOUT, () -> {
+            String output = ring.node(id).shell(command);
+            assertTrue(output.contains(text), output);
+        });
+    }
+
+    private static int after(int id) {
+        return id % 3 + 1;
+    }
+
+    @Test
+    void movesWithItsAddressAfterAPartitionAndACleanStop() throws Exception {
+        start(3, "");
+        int first = awaitNewOwner(0);
+        awaitOutput(after(first), "carousel:maglev", "standby");
+        ring.node(first).shell("carousel:sam restart web");
+        assertEquals(first, awaitNewOwner(0));
+
+        ring.cluster().run("partition", Integer.toString(first), after(first) + "," + after(after(first)));
+        int second = awaitNewOwner(first);
+        ring.cluster().run("heal");
+        awaitOutput(first, "carousel:sam --json", "\"owner\": " + second + ", \"fencing_token\": " + lastToken);
+
+        assertEquals(0, ring.node(second).stop());
+        awaitNewOwner(second);
+    }
+
+    @Test
+    @Soak
+    void survivesBundleUpdatesACrashLoopAndKilledNodes() throws Exception {
+        start(3, "");
+        int owner = awaitNewOwner(0);
+        for (String bundle : List.of("carousel.service.sam", "carousel.service.cpg", "carousel.engine")) {
+            ring.node(owner)
+                    .shell("felix:update " + bundle + " "
+                            + NamespaceRing.jar(bundle).toUri());
+            owner = awaitNewOwner(0);
+        }
+        Path broken = Files.createFile(directory.resolve("broken" + owner));
+        ring.node(owner).shell("carousel:sam restart web");
+        owner = awaitNewOwner(owner);
+        Files.delete(broken);
+
+        ring.kill(owner);
+        int last = awaitNewOwner(owner);
+        ring.kill(after(owner));
+        ring.kill(after(after(owner)));
+        ring.start(List.of(after(last), after(after(last))));
+        awaitNewOwner(last);
+    }
+
+    @Test
+    @Soak
+    void twoNodesHandOverAtAStopButNeedAConfirmationAfterACrash() throws Exception {
+        start(2, "two_node: 1");
+        int first = awaitNewOwner(0);
+        assertEquals(0, ring.node(first).stop());
+        int second = awaitNewOwner(first);
+        ring.start(first);
+        awaitOutput(first, "carousel:sam", "standby");
+        ring.kill(second);
+        awaitOutput(first, "carousel:sam", "carousel sam takeover web");
+        ring.node(first).shell("carousel:sam takeover web");
+        awaitNewOwner(second);
+    }
+}
