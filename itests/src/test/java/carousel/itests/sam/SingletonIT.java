@@ -11,7 +11,6 @@ import carousel.itests.fixture.UnpackedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +70,21 @@ class SingletonIT {
 
     /** Starts the nodes, and adds both sections by a reload. */
     private void start(int size, String quorumKeys) throws Exception {
-        Optional<String> missing = NamespaceRing.missing(0);
+        startNodes(0, size, quorumKeys);
+        for (int id = 1; id <= size; id++) {
+            configure(id, SECTIONS);
+        }
+        ring.node(1).shell("carousel:reload");
+    }
+
+    private void configure(int id, String sections) throws IOException {
+        Path file = ring.configuration(id);
+        String base = Files.readString(file).split("(?m)^sam ", 2)[0];
+        Files.writeString(file, base + sections.formatted(directory, id, ADDRESS));
+    }
+
+    private void startNodes(int daemons, int size, String quorumKeys) throws Exception {
+        Optional<String> missing = NamespaceRing.missing(daemons);
         assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.writeString(directory.resolve("program"), PROGRAM);
@@ -79,16 +92,11 @@ class SingletonIT {
                 Files.createFile(directory.resolve("starts")), PosixFilePermissions.fromString("rw-rw-rw-"));
         Path distribution = Files.createDirectory(directory.resolve("distribution"));
         UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), distribution);
-        ring = NamespaceRing.started(distribution, directory, 0, size, (nodes, id) -> {
+        ring = NamespaceRing.started(distribution, directory, daemons, size - daemons, (nodes, id) -> {
             Path file = nodes.configuration(id);
             Files.writeString(file, Files.readString(file).replace("quorum {", "quorum {\n" + quorumKeys));
         });
         ring.awaitRing(IntStream.rangeClosed(1, size).boxed().toArray(Integer[]::new));
-        for (int id = 1; id <= size; id++) {
-            Files.writeString(
-                    ring.configuration(id), SECTIONS.formatted(directory, id, ADDRESS), StandardOpenOption.APPEND);
-        }
-        ring.node(1).shell("carousel:reload");
     }
 
     @AfterEach
@@ -198,5 +206,24 @@ class SingletonIT {
         awaitOutput(first, "carousel:sam", "carousel sam takeover web");
         ring.node(first).shell("carousel:sam takeover web");
         awaitNewOwner(second);
+    }
+
+    @Test
+    @Soak
+    void waitsForANodeWithRejectedSettingsAndMovesInAMixedRing() throws Exception {
+        startNodes(1, 3, "");
+        configure(3, SECTIONS.replace("singleton: yes", "").replace("sh program", "flock starts sleep 600"));
+        ring.node(2).shell("carousel:reload");
+        awaitOutput(3, "carousel:sam", "running");
+        configure(2, SECTIONS);
+        configure(3, SECTIONS.replace("nobody", "no-such-user"));
+        ring.node(2).shell("carousel:reload");
+        awaitOutput(2, "carousel:sam", "Node 3 runs it without");
+
+        configure(3, SECTIONS);
+        ring.node(2).shell("carousel:reload");
+        assertEquals(2, awaitNewOwner(3));
+        ring.cluster().run("partition", "2", "1,3");
+        assertEquals(3, awaitNewOwner(2));
     }
 }

@@ -48,6 +48,7 @@ final class Singletons {
     private final Map<String, SingletonStatus> logged = new HashMap<>();
     private Map<String, SingletonStatus> statuses = Map.of();
     private @Nullable PlacementSettings settings;
+    private boolean isRequested;
     private boolean isPublishing;
     private volatile @Nullable Running running;
     private volatile boolean isLeaving;
@@ -59,7 +60,12 @@ final class Singletons {
         vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
     }
 
-    void configure(PlacementSettings next) {
+    /**
+     * Applies corosync.conf. The node takes part even if the requested singleton is rejected or not started yet, because
+     * the application may still run with its previous settings, and the other nodes must know that.
+     */
+    void configure(PlacementSettings next, boolean requestsSingleton) {
+        isRequested = requestsSingleton;
         settings = next;
         Running present = running;
         if (present != null) {
@@ -78,7 +84,7 @@ final class Singletons {
 
     private void publish() {
         isPublishing = false;
-        if (running == null && settings != null && !isLeaving && supervisor.hasSingletons()) {
+        if (running == null && settings != null && !isLeaving && (isRequested || supervisor.hasSingletons())) {
             start(settings);
         }
         Running present = running;

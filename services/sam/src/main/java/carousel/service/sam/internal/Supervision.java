@@ -55,7 +55,8 @@ final class Supervision {
 
     void configure(ClusterConfiguration configuration) {
         supervisor.configure(ConfigurationSection.read(configuration, host::javaCommand));
-        singletons.configure(PlacementSettings.of(configuration));
+        singletons.configure(
+                PlacementSettings.of(configuration), ConfigurationSection.requestsSingleton(configuration));
     }
 
     /** Rejects new connections of applications. */

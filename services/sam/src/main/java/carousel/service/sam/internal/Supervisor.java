@@ -29,7 +29,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -270,12 +269,9 @@ final class Supervisor implements ChildAcceptor {
         return Optional.ofNullable(applications.get(name));
     }
 
-    /** Returns whether an application is a singleton, or becomes one when it has stopped. */
     boolean hasSingletons() {
-        return Stream.concat(
-                        applications.values().stream().map(SupervisedApplication::settings),
-                        successors.values().stream().flatMap(Optional::stream))
-                .anyMatch(Application::isSingleton);
+        return applications.values().stream()
+                .anyMatch(application -> application.settings().isSingleton());
     }
 
     void placementChanged(Map<String, SingletonStatus> statuses) {

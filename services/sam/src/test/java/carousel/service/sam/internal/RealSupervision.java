@@ -65,7 +65,7 @@ final class RealSupervision {
         Supervision opened = new Supervision(directory.resolve("sam"), directory.resolve("run"), on, services);
         on.execute(() -> {
             opened.supervisor().resume(handovers);
-            opened.singletons().configure(new PlacementSettings(1, Set.of(1), 0, false));
+            opened.singletons().configure(new PlacementSettings(1, Set.of(1), 0, false), false);
         });
         return opened;
     }

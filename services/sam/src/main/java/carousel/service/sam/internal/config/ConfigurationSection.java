@@ -52,6 +52,12 @@ public final class ConfigurationSection {
         return new SamConfiguration(applications, rejected);
     }
 
+    /** Returns whether any application is meant to be a singleton, even if its settings are rejected. */
+    public static boolean requestsSingleton(ClusterConfiguration configuration) {
+        return sections(configuration.keys()).values().stream()
+                .anyMatch(keys -> !keys.getOrDefault("singleton", "no").equals("no"));
+    }
+
     private static SortedMap<Integer, Map<String, String>> sections(SortedMap<String, String> keys) {
         SortedMap<Integer, Map<String, String>> sections = new TreeMap<>();
         keys.subMap(PREFIX, PREFIX + Character.MAX_VALUE).forEach((key, value) -> {
