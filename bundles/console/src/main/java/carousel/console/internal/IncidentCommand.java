@@ -1,6 +1,10 @@
 package carousel.console.internal;
 
+import carousel.console.internal.incident.IncidentArchive;
 import carousel.console.internal.support.ConsoleException;
+import carousel.text.command.CallerDirectory;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -8,7 +12,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import java.util.Objects;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
 import org.osgi.service.component.annotations.Activate;
@@ -22,11 +25,20 @@ import org.osgi.service.component.annotations.Reference;
         configurationPolicy = ConfigurationPolicy.IGNORE,
         property = {"osgi.command.scope=carousel", "osgi.command.function=incident"})
 public final class IncidentCommand {
-    private static final String USAGE = """
-            incident [FILE]
-            Collects the flight data, logs, counters and configuration (without secrets) of all nodes in a zip
-            file, with charts of recent membership changes. FILE must not exist. By default, the file is written
-            to the node's state directory.""";
+    private static final String HELP = """
+            Collects the logs and diagnostics of all nodes in a zip file.
+
+            Usage:
+              incident [FILE] [--json]  Write the archive to FILE, which must not exist.
+
+            The archive has the flight data, logs, counters and configuration (without secrets) of all nodes,
+            and charts of recent membership changes. By default, it is written to the node's state directory.
+
+            Options:
+              --json  Print the summary as JSON.
+
+            Examples:
+              incident /tmp/outage.zip""";
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
                     "'incident-'yyyyMMdd'T'HHmmss'Z.zip'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -38,22 +50,26 @@ public final class IncidentCommand {
         this.console = console;
     }
 
-    @Descriptor(USAGE)
-    public String incident(CommandSession session, String[] arguments) {
-        if (arguments.length == 1 && arguments[0].matches("-h|--help")) {
-            return USAGE;
+    @Descriptor(HELP)
+    public String incident(CommandSession session, String[] arguments) throws CommandFailure {
+        CommandLine line = CommandLine.parse(HELP, arguments);
+        if (line.isHelp()) {
+            return HELP;
         }
-        if (arguments.length > 1 || (arguments.length == 1 && arguments[0].startsWith("-"))) {
-            throw new ConsoleException("Usage: " + USAGE);
-        }
-        // The shell client passes the caller's directory when it runs as a standalone tool.
-        Path directory = Path.of(Objects.toString(
-                session.get("tool_directory"), console.stateDirectory().toString()));
-        Path target = arguments.length == 0 ? console.stateDirectory() : directory.resolve(arguments[0]);
+        Path state = console.stateDirectory();
+        Path target = line.operands().isEmpty()
+                ? state
+                : state.resolve(CallerDirectory.of(session::get))
+                        .resolve(line.operands().get(0));
         Path file = Files.isDirectory(target) ? target.resolve(NAME.format(Instant.now())) : target;
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new ConsoleException(file + " already exists. Choose another file name.");
+            throw new CommandFailure(file + " already exists. Choose another file name.");
         }
-        return console.collect(file).text() + "Written to " + file;
+        try {
+            IncidentArchive.Summary summary = console.collect(file);
+            return line.isJson() ? summary.json(file) : summary.text() + "Written to " + file;
+        } catch (ConsoleException e) {
+            throw new CommandFailure(ConsoleException.messageOf(e));
+        }
     }
 }

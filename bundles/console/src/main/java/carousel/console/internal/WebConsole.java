@@ -2,13 +2,18 @@ package carousel.console.internal;
 
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.web.CertificateWatch;
 import carousel.console.internal.web.ConsoleSettings;
 import carousel.console.internal.web.Logins;
 import carousel.console.internal.web.RequestAuthenticator;
 import carousel.console.internal.web.ServerNames;
 import carousel.console.internal.web.WebServer;
+import carousel.text.Json.JsonObject;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -37,13 +42,27 @@ import org.slf4j.event.Level;
 public final class WebConsole {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final long START_TIMEOUT_SECONDS = 60;
-    private static final String USAGE = """
-            console                              prints the address of the web console
-            console login [NAME]                 prints a single-use link that logs in as the operator NAME
-            console user NAME viewer|operator    generates a password, and its line for etc/carousel.console.cfg""";
+    private static final String HELP = """
+            Prints the address of the web console and creates logins for it.
+
+            Usage:
+              console [url]           Print the address of the web console.
+              console login [NAME]    Print a single-use link that logs in as the operator NAME.
+              console user NAME ROLE  Generate a password, and its line for etc/carousel.console.cfg.
+
+            NAME may contain letters, digits and _.@-. ROLE is viewer or operator.
+
+            Options:
+              --json  Print JSON.
+
+            Examples:
+              console login
+              console user guest viewer""";
+    private static final List<String> ROLES = List.of("viewer", "operator");
 
     private record Serving(WebServer server, Logins logins) {}
 
+    private final CertificateWatch certificateWatch = new CertificateWatch();
     private final ClusterConsole console;
     private final CompletableFuture<Serving> serving;
 
@@ -79,6 +98,9 @@ public final class WebConsole {
                     names,
                     new ConsoleServlet(console, new RequestAuthenticator(settings, names, logins)));
             LOG.info("The console is at {}", server.url());
+            if (names.hasTls()) {
+                certificateWatch.start(names.expiry(), InstantSource.system());
+            }
             return new Serving(server, logins);
         } catch (RuntimeException e) {
             String message = "The web console is not available on this node: " + ConsoleException.messageOf(e);
@@ -90,6 +112,7 @@ public final class WebConsole {
     @Deactivate
     void deactivate() {
         Serving started = serving.exceptionally(failure -> null).join();
+        certificateWatch.close();
         if (started != null) {
             console.closeStreams();
             started.server().close();
@@ -97,29 +120,56 @@ public final class WebConsole {
     }
 
     /** Runs {@code carousel:console}. It needs no login, because a shell user already has full control of the node. */
-    @Descriptor(USAGE)
-    public String console(String[] arguments) {
-        String line = String.join(" ", arguments);
-        if (line.isEmpty()) {
-            return started().server().url();
+    @Descriptor(HELP)
+    public String console(String[] arguments) throws CommandFailure {
+        CommandLine line = CommandLine.parse(HELP, arguments);
+        if (line.isHelp()) {
+            return HELP;
         }
-        if (line.matches("login( " + ConsoleSettings.USER_NAME + ")?")) {
-            String name = arguments.length > 1 ? arguments[1] : System.getProperty("user.name");
-            return started().server().url() + "#ticket="
-                    + started().logins().ticket(new Logins.User(name + " (shell)", true));
+        if (line.subcommand().equals("user")) {
+            return newUser(line);
         }
-        if (arguments.length == 3 && line.matches("user " + ConsoleSettings.USER_NAME + " (viewer|operator)")) {
-            String password = Logins.newSecret();
-            return "Password: " + password + "\nAdd this line to " + ConsoleSettings.FILE + ":\nuser." + arguments[1]
-                    + " = " + arguments[2] + ":" + Logins.hash(password);
+        String url = started().server().url();
+        if (line.subcommand().equals("login")) {
+            String name = line.operands().isEmpty() ? System.getProperty("user.name") : userName(line);
+            url += "#ticket=" + started().logins().ticket(new Logins.User(name + " (shell)", true));
         }
-        if (line.matches("-h|--help")) {
-            return USAGE;
-        }
-        throw new ConsoleException("Invalid arguments. NAME may contain letters, digits and _.@-. Usage:\n" + USAGE);
+        return line.isJson() ? new JsonObject().with("url", url).text() : url;
     }
 
-    private Serving started() {
-        return Blocking.result(serving, START_TIMEOUT_SECONDS, "The web server");
+    /** Returns the values that the shell offers for a placeholder of the help text. */
+    public List<String> complete(String placeholder) {
+        return placeholder.equals("ROLE") ? ROLES : List.of();
+    }
+
+    private static String newUser(CommandLine line) throws CommandFailure {
+        String role = line.operands().get(1);
+        if (!ROLES.contains(role)) {
+            throw line.usageError("ROLE must be viewer or operator");
+        }
+        String password = Logins.newSecret();
+        String setting = "user." + userName(line) + " = " + role + ":" + Logins.hash(password);
+        return line.isJson()
+                ? new JsonObject()
+                        .with("password", password)
+                        .with("setting", setting)
+                        .text()
+                : "Password: " + password + "\nAdd this line to " + ConsoleSettings.FILE + ":\n" + setting;
+    }
+
+    private static String userName(CommandLine line) throws CommandFailure {
+        String name = line.operands().get(0);
+        if (!name.matches(ConsoleSettings.USER_NAME)) {
+            throw line.usageError("NAME must consist of 1 to 64 letters, digits or _.@-");
+        }
+        return name;
+    }
+
+    private Serving started() throws CommandFailure {
+        try {
+            return Blocking.result(serving, START_TIMEOUT_SECONDS, "The web server");
+        } catch (ConsoleException e) {
+            throw new CommandFailure(ConsoleException.messageOf(e));
+        }
     }
 }

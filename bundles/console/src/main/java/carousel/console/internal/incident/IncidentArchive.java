@@ -8,6 +8,7 @@ import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.view.NodeReport;
 import carousel.console.internal.view.Timeline;
+import carousel.text.Json;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -26,6 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
@@ -52,6 +54,21 @@ public final class IncidentArchive {
      * @param charts newest first
      */
     public record Summary(List<String> nodes, List<String> missing, List<Chart> charts) {
+        /** Returns the summary as JSON, with the path of the archive. */
+        public String json(Path file) {
+            List<Json.JsonObject> titles = IntStream.range(0, charts.size())
+                    .mapToObj(i -> new Json.JsonObject()
+                            .with("file", chartName(i))
+                            .with("title", charts.get(i).title()))
+                    .toList();
+            return new Json.JsonObject()
+                    .with("file", file.toString())
+                    .with("nodes", nodes)
+                    .with("missing", missing)
+                    .with("charts", titles)
+                    .text();
+        }
+
         public String text() {
             StringBuilder text = new StringBuilder("Nodes: " + String.join(", ", nodes) + "\n");
             missing.forEach(what -> text.append("Missing: " + what + "\n"));
@@ -160,7 +177,7 @@ public final class IncidentArchive {
     private void read(int nodeId, String nodeName, String file, byte[] content) {
         switch (file) {
             case NodeDiagnostics.DATAGRAMS ->
-                datagrams.put(nodeId, List.of(JsonBytes.read(content, RingDatagram[].class)));
+                datagrams.put(nodeId, List.of(JsonBytes.readComplete(content, RingDatagram[].class)));
             case NodeDiagnostics.DETAILS ->
                 events.put(
                         nodeId,

@@ -14,6 +14,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -27,8 +28,9 @@ import java.util.regex.Pattern;
  * The names under which the console is served.
  *
  * @param certified the host names and IP addresses in the server's certificate, in lower case; empty without TLS
+ * @param expiry when that certificate expires; {@link Instant#MAX} without TLS
  */
-public record ServerNames(boolean hasTls, List<String> certified) {
+public record ServerNames(boolean hasTls, List<String> certified, Instant expiry) {
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[[0:]+1]");
     private static final Pattern IP_ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[^]]*]");
     private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=([\\w.*-]+)(?=,|$)");
@@ -40,16 +42,16 @@ public record ServerNames(boolean hasTls, List<String> certified) {
     public static ServerNames of(ConsoleSettings settings) {
         Path keystore = settings.keystore();
         if (keystore == null) {
-            return new ServerNames(false, List.of());
+            return new ServerNames(false, List.of(), Instant.MAX);
         }
         List<String> names = new ArrayList<>();
-        boolean hasKey = false;
+        List<Instant> expiries = new ArrayList<>();
         try (InputStream file = Files.newInputStream(keystore)) {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(file, settings.keystorePassword().toCharArray());
             for (String alias : Collections.list(store.aliases())) {
                 if (store.isKeyEntry(alias) && store.getCertificate(alias) instanceof X509Certificate certificate) {
-                    hasKey = true;
+                    expiries.add(certificate.getNotAfter().toInstant());
                     names.addAll(namesIn(certificate));
                 }
             }
@@ -57,11 +59,11 @@ public record ServerNames(boolean hasTls, List<String> certified) {
             throw ConsoleSettings.invalid(
                     "tls.keystore " + keystore + " cannot be read as PKCS #12: " + FileErrors.reason(e));
         }
-        if (!hasKey) {
+        if (expiries.isEmpty()) {
             throw ConsoleSettings.invalid("tls.keystore " + keystore + " has no private key");
         }
         return new ServerNames(
-                true, names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList());
+                true, names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(), Collections.min(expiries));
     }
 
     private static List<String> namesIn(X509Certificate certificate) throws CertificateParsingException {
