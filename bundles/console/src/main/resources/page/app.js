@@ -1,19 +1,29 @@
 // Maintains the connection to the node, and draws the page that the URL selects.
 import { call, follow, logIn, whoAmI } from './api.js';
+import { applications } from './applications.js';
+import { balancer } from './balancer.js';
 import { askForLogin, refused } from './dialogs.js';
-import { h, render } from './dom.js';
+import { h, render, renderKeepingFocus } from './dom.js';
 import { forgetIncident, incident } from './incident.js';
-import { bundles, groups, links, timeline } from './lists.js';
+import { links } from './links.js';
+import { bundles, groups } from './lists.js';
+import { nodes } from './nodes.js';
 import { overview, verdict } from './overview.js';
 import { button, muted, sign } from './parts.js';
+import { dropUnusedQueries } from './queries.js';
+import { satellites } from './satellites.js';
+import { clearSearches } from './search.js';
 import { change, outdateDetails, receive, state } from './state.js';
+import { timeline } from './timeline.js';
 
-const PAGES = { overview, links, groups, bundles, timeline, incident };
+const PAGES = { overview, nodes, links, applications, satellites, balancer, groups, bundles, timeline, incident };
+const LABELS = { balancer: 'load balancer' };
 const RETRY_MILLIS = 1000;
 let connection;
 
 function draw() {
-  const current = Object.keys(PAGES).find(name => location.hash === `#${name}`) ?? 'overview';
+  const [requested, ...path] = location.hash.slice(1).split('/');
+  const current = Object.hasOwn(PAGES, requested) ? requested : 'overview';
   const cluster = state.view?.cluster || 'Carousel';
   const [tone, headline, words] = situation();
   const title = `${headline} · ${cluster}`;
@@ -21,10 +31,11 @@ function draw() {
   document.body.classList.toggle('stale', Boolean(state.offline));
   render(document.querySelector('header'),
     h('h1', {}, h('img', { src: 'icon.svg', alt: '' }), cluster),
-    h('nav', {}, Object.keys(PAGES).map(name => h('a', { href: `#${name}`, 'aria-current': name === current && 'page' }, name))),
-    h('div.tools', {}, account(state.user)));
+    h('div.tools', {}, account(state.user)),
+    h('nav', {}, Object.keys(PAGES).map(name => h('a', { href: `#${name}`, 'aria-current': name === current && 'page' }, LABELS[name] ?? name))));
   render(document.querySelector('#verdict'), h(`p.banner.${tone}`, {}, sign(tone), h('strong', {}, headline), h('span', {}, words)));
-  render(document.querySelector('#page'), state.view && PAGES[current](state.view));
+  renderKeepingFocus(document.querySelector('#page'), state.view && PAGES[current](state.view, ...path));
+  dropUnusedQueries();
 }
 
 function situation() {
@@ -75,6 +86,7 @@ async function navigate() {
     await logIn({ ticket }).catch(failure => refused('Login failed', failure));
   }
   if (ticket || !connection) connect();
+  clearSearches();
   draw();
 }
 

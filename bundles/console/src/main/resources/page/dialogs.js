@@ -29,7 +29,7 @@ function tell(content) {
 }
 
 /** Runs one request at a time, so that a second dialog cannot replace the one that the user is reading. */
-async function waitFor(words, work) {
+async function waitFor(words, failureTitle, work) {
   if (isWaiting) return;
   isWaiting = true;
   tell(words);
@@ -37,15 +37,15 @@ async function waitFor(words, work) {
     await work();
   } catch (failure) {
     tell();
-    refused('The action failed', failure);
+    refused(failureTitle, failure);
   } finally {
     isWaiting = false;
   }
 }
 
 /** Shows an action's impact and asks for confirmation. Cancel has the focus, so a second Enter is harmless. */
-export const propose = (kind, node, subject = '') => waitFor('Previewing the impact…', async () => {
-  const act = { kind, node, subject: String(subject) };
+export const propose = (kind, node, subject = '', target = '') => waitFor('Previewing the impact…', 'This action is not possible', async () => {
+  const act = { kind, node, subject: String(subject), target };
   const forecast = await ask('forecast', act);
   const { danger, sentence } = forecast.quorum;
   const tone = danger ? 'bad' : 'good';
@@ -58,12 +58,27 @@ export const propose = (kind, node, subject = '') => waitFor('Previewing the imp
       button(danger ? 'Confirm anyway' : 'Confirm', () => perform(act, forecast), { class: `main ${tone}` })));
 });
 
-const perform = (act, forecast) => waitFor(`${forecast.title}…`, async () => {
+const perform = (act, forecast) => waitFor(`${forecast.title}…`, 'The action failed', async () => {
   close();
   await call('act', { act, forecast });
   tell(badge('good', `Done: ${forecast.title}`));
   noticeTimer = setTimeout(tell, NOTICE_MILLIS);
 });
+
+/** Returns a button that proposes an action. Screen readers also announce what it applies to. */
+export const actionButton = (label, appliesTo, ...action) => button(label, () => propose(...action), { 'aria-label': `${label} ${appliesTo}` });
+
+/** Shows a form with one input or select element, and passes its value to submit(). */
+export function askForValue(title, label, field, submit) {
+  function onsubmit(event) {
+    event.preventDefault();
+    close();
+    submit(event.target.elements[0].value);
+  }
+  open(title, h('form', { onsubmit },
+    h('p', {}, h('label', {}, label, field)),
+    buttons(button('Cancel', close), h('button.main.good', {}, 'Continue'))));
+}
 
 export function askForLogin(loggedIn) {
   async function onsubmit(event) {

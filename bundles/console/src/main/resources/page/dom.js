@@ -22,6 +22,15 @@ export function render(parent, ...children) {
   while (parent.childNodes.length > wanted.length) parent.lastChild.remove();
 }
 
+/** Renders lists whose rows change places. The focus follows its control, so that Enter cannot act on another row. */
+export function renderKeepingFocus(parent, ...children) {
+  const label = parent.contains(document.activeElement) && document.activeElement.ariaLabel;
+  render(parent, ...children);
+  if (!label || document.activeElement.ariaLabel === label) return;
+  document.activeElement.blur();
+  parent.querySelector(`[aria-label="${CSS.escape(label)}"]`)?.focus({ preventScroll: true });
+}
+
 function text(old, words) {
   if (!(old instanceof Text)) return new Text(words);
   if (old.data !== words) old.data = words;
@@ -34,6 +43,7 @@ function element(old, { tag, attributes, children }) {
     const value = attributes[name];
     if (name.startsWith('on')) node[name] = value ?? null;
     else if (value === node.given?.[name]) continue;
+    else if (name === 'value' && tag === 'input') node.value = value ?? '';
     else if (isThere(value)) node.setAttribute(name, value);
     else node.removeAttribute(name);
   }

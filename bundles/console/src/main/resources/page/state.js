@@ -33,8 +33,8 @@ export function receive(view) {
 /** Fetches a node's details. A failed request is retried when the next view arrives. */
 async function fetchDetails(id, details, revision) {
   details.isComing = true;
-  const fetched = await ask('details', id).catch(() => null);
-  Object.assign(details, fetched && { ...fetched, revision }, { isComing: false });
+  const fetched = await ask('details', id).then(all => ({ ...all, revision, error: null }), failure => ({ error: failure.message }));
+  Object.assign(details, fetched, { isComing: false });
   change();
 }
 

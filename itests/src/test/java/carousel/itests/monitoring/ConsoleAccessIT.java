@@ -89,6 +89,10 @@ class ConsoleAccessIT {
         return response.statusCode() + " " + response.body();
     }
 
+    private String query(String token, String topic) throws Exception {
+        return call("api/query", token, "{\"node\": 1, \"topic\": \"" + topic + "\"}");
+    }
+
     private String logIn(String credentials) throws Exception {
         String response = call("api/login", "", credentials);
         assertHas("200 ", response);
@@ -127,8 +131,15 @@ class ConsoleAccessIT {
         String operator = operator();
         String action = "{\"act\": " + STOP + ", \"forecast\": "
                 + call("api/forecast", operator, STOP).substring(4) + "}";
+        for (String topic : List.of("APPLICATIONS", "SATELLITES", "BALANCER", "LOG", "CONFIGURATION")) {
+            assertHas("200 {\"data", query(operator, topic));
+        }
         for (String token : List.of("", viewer)) {
             assertHas("200 {\"bundles", call("api/details", token, "1"));
+            assertHas("200 {\"data", query(token, "PROCESS"));
+            assertHas("403 ", query(token, "LOG"));
+            assertHas("403 ", query(token, "CONFIGURATION"));
+            assertHas("400 ", query(token, "UNKNOWN"));
             assertHas("403 ", call("api/act", token, action));
             assertHas("403 ", call("api/forecast", token, STOP));
             assertHas("403 ", call("api/incident", token, "{}"));
@@ -224,12 +235,26 @@ class ConsoleAccessIT {
     }
 
     @Test
+    void commandsPrintJsonAndRejectInvalidArguments() throws Exception {
+        url = configure("http.port = 0\nhttp.address = 127.0.0.1\n");
+        assertHas("\"url\": \"" + url + "\"", node.shell("console --json"));
+        assertHas("\"setting\": \"user.ann = viewer:", node.shell("console user ann viewer --json"));
+        assertHas("\"nodes\": [\"node1\"]", node.shell("incident --json"));
+        for (String line : List.of("console user ann root", "console login a/b", "console other", "incident a b")) {
+            assertHas(
+                    "; see ",
+                    assertThrows(IOException.class, () -> node.shell(line)).getMessage());
+        }
+    }
+
+    @Test
     void tlsAndLoginProtectAllEndpoints() throws Exception {
         Path keystore = directory.resolve("node/etc/console.p12");
         List<String> keytool = new ArrayList<>(
                 List.of(System.getProperty("java.home") + "/bin/keytool", "-keystore", keystore.toString()));
-        keytool.addAll(List.of(
-                "-genkeypair -keyalg EC -storepass changeit -dname CN=node1 -ext san=ip:127.0.0.1".split(" ", -1)));
+        keytool.addAll(
+                List.of("-genkeypair -validity 29 -keyalg EC -storepass changeit -dname CN=node1 -ext san=ip:127.0.0.1"
+                        .split(" ", -1)));
         assertEquals(0, new ProcessBuilder(keytool).start().waitFor());
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(KeyStore.getInstance(keystore.toFile(), "changeit".toCharArray()));
@@ -243,6 +268,11 @@ class ConsoleAccessIT {
         assertHas("https://", url);
         assertHas("200 <!doctype", call("", "", ""));
         assertHas("401 ", call("api/details", "", "1"));
+        assertHas("401 ", query("", "PROCESS"));
+        Await.until(
+                "the node warns about the certificate",
+                NamespaceRing.TIMEOUT,
+                () -> node.log().contains("The console's certificate expires at"));
         assertHas("401 ", call("api/views", "", ""));
         assertHas("200 {\"bundles", call("api/details", operator(), "1"));
         for (String host : List.of("localhost", "node1", "other.example")) {

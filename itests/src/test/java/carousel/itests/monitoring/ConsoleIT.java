@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Browser;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.Soak;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
@@ -50,6 +52,7 @@ class ConsoleIT {
         console = ConsoleRing.start(
                 directory,
                 1,
+                (prepared, id) -> ConsoleWorkloads.configure(directory, prepared, id),
                 "--token",
                 "3000",
                 "--crypto",
@@ -89,6 +92,15 @@ class ConsoleIT {
         page.press("Close");
     }
 
+    /** Opens a page and waits for its data. */
+    private static void show(String name) throws InterruptedException {
+        page.press(name);
+        Await.until(name + " has loaded", NamespaceRing.TIMEOUT, () -> (Boolean) page.run("""
+                return [...document.querySelectorAll('[aria-current], [aria-pressed=true]')].some(tab => tab.textContent === arguments[0])
+                    && !document.body.innerText.includes('Loading\u2026')
+                """, name));
+    }
+
     private static void awaitLog(int node, String line) throws InterruptedException {
         Await.until(
                 "node " + node + " logs " + line,
@@ -111,9 +123,16 @@ class ConsoleIT {
         page.inspect("login");
         page.type(Keys.BACK_SPACE, made.get(0).substring("Password: ".length()), Keys.ENTER);
         page.awaitText("guest, read only");
-        page.awaitText("node1 1 \u2713 member 1 no console");
+        page.awaitText("node1 no console 1 \u2713 member");
         page.awaitText("node4 4 \u2713 member 1 \u2713 6 of 6 up");
         assertEquals(0L, page.run("return document.querySelectorAll('main button').length"));
+        for (String name : List.of("applications", "satellites", "load balancer")) {
+            show(name);
+            assertEquals(0L, page.run("return document.querySelectorAll('main button').length"), name);
+        }
+        page.press("nodes");
+        page.press("Configuration");
+        page.awaitText("Log in as an operator to see the configuration.");
         page.press("Log out");
         page.awaitText("Not logged in");
     }
@@ -124,7 +143,7 @@ class ConsoleIT {
         ring.node(3).shell("cpg join carousel.console; cpg send carousel.console Rubbish that is long enough");
         ring.node(3).shell("cpg join '<img src=x>'");
         page.press("groups");
-        page.awaitText("<img src=x> 1 node3");
+        page.awaitText("<img src=x> 1 node3 \u00b7 carousel " + ring.node(3).pid());
     }
 
     @Test
@@ -136,6 +155,111 @@ class ConsoleIT {
     }
 
     @Test
+    void nodePageShowsProcessClientsLogAndConfigurationWithoutSecrets() throws Exception {
+        page.press("node3");
+        page.awaitText("Process id " + ring.node(3).pid());
+        String version = Files.readString(Path.of(System.getProperty("full.dir"), "lib", "VERSION"))
+                .strip();
+        page.awaitText("Version " + version + " Uptime");
+        assertTrue(page.text().matches(".*Resident memory [1-9]\\d+ MiB.*"), page::text);
+        try (BackgroundRun client = new BackgroundRun(
+                directory, ConsoleWorkloads.inside(ring, 3, "stdbuf", "-oL", "corosync-quorumtool", "-m"))) {
+            client.awaitText("Quorum information");
+            page.awaitText("Unread events corosync-quorum");
+            page.awaitText("cfg, cmap, quorum, votequorum");
+            page.inspect("clients");
+        }
+        page.press("Log");
+        page.search("Log", "bad login");
+        page.awaitText("bad login");
+        assertFalse(page.text().contains(ConsoleWorkloads.SECRET));
+        // Keys that are set at run time also count, and these make the list longer than 100 rows.
+        for (int i = 0; i < 30; i++) {
+            ring.node(3).shell("cmapctl -s nodelist.note" + i + " str text");
+        }
+        page.press("Configuration");
+        page.press("Show more");
+        page.awaitText("totem.token 3000");
+        page.awaitText("environment.DATABASE (left out)");
+        assertFalse(page.text().contains(KEY.substring(0, 32)));
+        page.press("node1");
+        page.awaitText("No data from node1: The node runs Corosync");
+    }
+
+    @Test
+    void stopsAndRestartsApplicationsAndMovesASingleton() throws Exception {
+        page.press("applications");
+        page.awaitText("Actions worker node2 \u2715 failed");
+        perform("Stop clock on node3", "The running process is terminated.", "Stop clock on node3");
+        page.awaitText("clock node3 \u2013 stopped");
+        perform("Start clock on node3", "No running process is interrupted.", "Start clock on node3");
+        perform("Restart clock on node3", "The application is unavailable", "Restart clock on node3");
+        Await.untilAsserted("the third instance runs", NamespaceRing.TIMEOUT, () -> {
+            String list = ring.node(3).shell("sam");
+            assertTrue(list.matches("(?s).*clock +running +3 .*"), list);
+        });
+
+        page.awaitText("Fencing token shop \u2713 node");
+        String owner = page.text().replaceAll(".*Fencing token shop . (node\\d).*", "$1");
+        perform("Stop shop on " + owner, "The singleton moves to a standby node.", "Stop shop");
+        Await.until(
+                "another node runs the singleton",
+                NamespaceRing.TIMEOUT,
+                () -> page.text().matches(".*shop (?!" + owner + ")node\\d . running.*"));
+    }
+
+    @Test
+    void listsMovesAndDrainsSatellites() throws Exception {
+        page.press("satellites");
+        try (BackgroundRun satellite = ConsoleWorkloads.startSatellite(directory, ring, directory.resolve("authkey"))) {
+            satellite.awaitText("ready");
+            page.awaitText("edge 1001 10.77.0.1:5405 \u2713 connected");
+            page.awaitText("Actions rack-1 2001 127.0.1.1:5405 \u2715 unreachable");
+            perform("Drain node2", "lose their locks", "Drain node2");
+            perform("Drain node3", "lose their locks", "Drain node3");
+            page.awaitText("connected node4");
+            perform("Resume node3", "accepts satellites again", "Resume node3");
+            page.press("Move edge");
+            page.inspect("move");
+            perform("Continue", "lose their locks", "Move edge to node3");
+            page.awaitText("connected node3 pinned");
+            perform("Unpin edge", "may move the satellite again", "Unpin edge");
+            Await.until(
+                    "the pin is gone", NamespaceRing.TIMEOUT, () -> !page.text().contains("pinned"));
+            perform("Spread", "All pins are removed", "Spread");
+        }
+    }
+
+    @Test
+    void changesBackendsAndWarnsAboutTheLastOne() throws Exception {
+        page.press("load balancer");
+        page.awaitText("web 10.77.0.100 80/tcp web \u2713 ready on 3 nodes");
+        page.awaitText("web 10.77.0.100 \u2713 node");
+        page.awaitText("Actions 10.77.0.50 web \u2715 down ! fails on node2, node3, node4");
+        perform("Disable web/10.77.0.50", "Its connections break.", "Disable");
+        page.awaitText("10.77.0.50 web ! disabled");
+        perform("Drain web/10.77.0.1", "No other backend of the pool web accepts new flows.", "Drain");
+        page.awaitText("10.77.0.1 web ! draining");
+        perform("Enable web/10.77.0.1", "Existing flows keep", "Enable");
+        page.press("Weight of web/10.77.0.1");
+        page.type(Keys.ARROW_UP);
+        perform("Continue", "Existing flows keep", "Set the weight of web/10.77.0.1 to 2");
+        page.awaitText("10.77.0.1 web \u2713 up \u2713 passes 2 100 %");
+    }
+
+    @Test
+    void mergesEventsDespiteClockOffsetsAndALostLeaveMessage() {
+        assertEquals(List.of("c stopped cleanly 1,2", "down 1", "down 1,2"), page.run("""
+                const down = epochMillis => ({epochMillis, kind: 'LINK', text: 'down'});
+                const left = (epochMillis, trouble, text) => ({epochMillis, kind: 'MEMBERSHIP', trouble, text, departedNode: 3});
+                return import('./timeline.js').then(({mergeEvents}) => mergeEvents(new Map([
+                  [1, {clockAheadMillis: 0, events: [down(0), down(2000), left(3000, true, 'c crashed')]}],
+                  [2, {clockAheadMillis: 60000, events: [down(60100), left(63100, false, 'c stopped cleanly')]}],
+                ])).map(event => `${event.text} ${event.observers}`))
+                """));
+    }
+
+    @Test
     void reloadValidatesTheFileFirst() throws Exception {
         String good = Files.readString(ring.configuration(2));
         Files.writeString(ring.configuration(2), good + "}\n");
@@ -143,7 +267,7 @@ class ConsoleIT {
         Files.writeString(ring.configuration(2), good.replace("totem {", "totem {\nmax_messages: 20"));
         perform("Reload", "changes totem.max_messages. \u2713 Quorum is not affected", "Reload");
         page.press("timeline");
-        page.awaitText("node3 \u2013 corosync.conf reloaded");
+        page.awaitText("corosync.conf reloaded node2, node3, node4");
     }
 
     @Test
@@ -159,6 +283,11 @@ class ConsoleIT {
         int known = ring.logFile(3).length();
         page.press("Confirm");
         page.awaitText("node3 0 \u2715 down");
+        page.awaitText("Faults ! Link 0 between node1 and node3 is disabled on node3.");
+        page.awaitText("From to node3 to node");
+        // The rows have changed places, which must not leave the focus on another node's button.
+        assertEquals(null, page.run("return document.activeElement.ariaLabel"));
+        page.inspect("link-fault");
         assertRejected("Disable link 1 on node3", "Without link 1, node3 could not communicate with node 1.");
         perform("Enable link 0 on node3", "Quorum is not affected", "Enable link 0");
         page.awaitText("\u2713 Quorate");
@@ -170,6 +299,10 @@ class ConsoleIT {
         ring.node(3).shell("providers"); // starts the unused lzma provider
         page.press("bundles");
         page.press("node3");
+        page.search("Bundles", "TUKAANI library");
+        page.awaitText("Action org.tukaani.xz library");
+        assertEquals(0L, page.run("return document.querySelectorAll('tbody button').length"));
+        page.search("Bundles", "carousel");
         assertRejected("Stop carousel.transport.udp", "node3 could not communicate");
         perform("Stop carousel.compression.lzma", "The node loses: compression lzma.", "Stop");
         assertTrue(ring.node(3).shell("lb -s lzma").contains("Resolved"));
@@ -180,7 +313,7 @@ class ConsoleIT {
     @Test
     void pageReconnectsAfterABundleUpdate() throws Exception {
         ring.node(4).shell("felix:stop carousel.console");
-        page.awaitText("node4 4 \u2713 member 1 no console");
+        page.awaitText("node4 no console 4 \u2713 member");
         ring.node(2).shell("felix:stop carousel.console");
         page.awaitText("No connection");
         String id = ring.node(2).shell("lb -s carousel.console").replaceAll("(?s).*\n *(\\d+)\\|.*", "$1");
@@ -250,7 +383,7 @@ class ConsoleIT {
     void incidentHasAllNodesAChartAndNoKey() throws Exception {
         page.press("incident");
         page.press("Collect");
-        page.awaitText("with data from node2, node3, node4 ! node1: Node 1 is not in the ring");
+        page.awaitText("with data from node2, node3, node4 ! node1: The node is not in the ring.");
         page.press("Download");
         Path downloaded = directory.resolve(
                 page.run("return document.querySelector('[download]').download").toString());
@@ -269,7 +402,7 @@ class ConsoleIT {
                 assertTrue(files.get(node + "configuration.txt").contains("totem.token = 3000"));
             }
             String chart = files.get("change-1.svg");
-            assertTrue(chart.matches("(?s).*join \\{1 2 3 4} failed \\{1}.*commit ring 2\\..*left: 1.*"), chart);
+            assertTrue(chart.matches("(?s).*join \\{1 2 3 4} failed \\{1}.*commit ring 2\\..*left: node1.*"), chart);
         }
     }
 
@@ -286,20 +419,54 @@ class ConsoleIT {
     @Test
     @Order(LATE + 2)
     void everyPageIsAccessibleOnDesktopAndInDarkModeOnAPhone() throws Exception {
-        for (String name : List.of("overview", "links", "groups", "bundles", "timeline", "incident")) {
-            page.press(name);
-            page.inspect(name);
-            page.emulateDisplay(360, "dark");
-            page.inspect(name + "-phone");
+        inspectAllPages("light", "dark");
+    }
+
+    @Test
+    @Soak
+    @Order(LATE + 2)
+    void everyPageIsAccessibleInTheOppositeThemes() throws Exception {
+        inspectAllPages("dark", "light");
+    }
+
+    private static void inspectAllPages(String desktopScheme, String phoneScheme) throws Exception {
+        try {
+            for (String name : List.of(
+                    "overview",
+                    "nodes",
+                    "Log",
+                    "Configuration",
+                    "links",
+                    "applications",
+                    "satellites",
+                    "load balancer",
+                    "groups",
+                    "bundles",
+                    "timeline",
+                    "incident")) {
+                show(name);
+                String file = name.toLowerCase(Locale.ROOT).replace(' ', '-');
+                page.emulateDisplay(1280, desktopScheme);
+                page.inspect(file + "-" + desktopScheme);
+                page.emulateDisplay(360, phoneScheme);
+                page.inspect(file + "-phone-" + phoneScheme);
+            }
+        } finally {
             page.emulateDisplay(1280, "light");
         }
     }
 
     @Test
     @Order(LATE + 3)
-    void stopsANodeCleanly() throws Exception {
+    void stopsANodeAndDistinguishesThatFromACrash() throws Exception {
         perform("Stop node4", "Confirm anyway", "Stop node4");
         assertEquals(0, ring.node(4).awaitExit());
         page.awaitText("No quorum");
+        page.awaitText("node1 1 \u2715 failed since");
+        page.awaitText("node4 4 ! stopped since");
+        page.press("timeline");
+        page.awaitText("node1 crashed or became unreachable node2, node3, node4");
+        page.awaitText("node4 stopped cleanly node2, node3");
+        page.inspect("departures");
     }
 }

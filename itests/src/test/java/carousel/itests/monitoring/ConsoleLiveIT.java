@@ -21,6 +21,7 @@ class ConsoleLiveIT {
         ConsoleRing console = ConsoleRing.start(
                 directory,
                 0,
+                (unused, id) -> {},
                 "--set",
                 "interface.1.knet_ping_interval=100",
                 "--set",
@@ -36,7 +37,7 @@ class ConsoleLiveIT {
             page.inspect("healthy"); // docs/images/console.png is cropped from this screenshot
             ring.cluster()
                     .run("partition", "2", "3", "--link", "1"); // the serving node learns of this only from reports
-            assertSeenSoon(page, "1 link down between members");
+            assertSeenSoon(page, "Link 1 between node2 and node3 is down.");
             ring.kill(3);
             assertSeenSoon(page, "Quorate 2 of 3 nodes in the ring. Missing: node3.");
             ring.kill(2);

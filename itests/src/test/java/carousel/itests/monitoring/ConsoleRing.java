@@ -13,13 +13,14 @@ import java.util.stream.Stream;
 
 /** A ring of optional daemons and three {@code full} nodes on two links, with a browser on the first node's page. */
 record ConsoleRing(NamespaceRing ring, Browser browser) {
-    static ConsoleRing start(Path directory, int daemons, String... options) throws Exception {
+    static ConsoleRing start(Path directory, int daemons, NamespaceRing.Preparation preparation, String... options)
+            throws Exception {
         Optional<String> missing = NamespaceRing.missing(daemons).or(Browser::missing);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         String[] all =
                 Stream.concat(Stream.of("--links", "2"), Stream.of(options)).toArray(String[]::new);
-        NamespaceRing ring = NamespaceRing.started(
-                Path.of(System.getProperty("full.dir")), directory, daemons, 3, (unused, id) -> {}, all);
+        NamespaceRing ring =
+                NamespaceRing.started(Path.of(System.getProperty("full.dir")), directory, daemons, 3, preparation, all);
         Browser browser = null;
         try {
             NodeProcess first = ring.node(daemons + 1);

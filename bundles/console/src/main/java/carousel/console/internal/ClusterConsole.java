@@ -10,11 +10,15 @@ import carousel.console.internal.action.ActionPlanner;
 import carousel.console.internal.action.ActionRunner;
 import carousel.console.internal.incident.IncidentArchive;
 import carousel.console.internal.incident.NodeDiagnostics;
+import carousel.console.internal.query.NodeQueries;
+import carousel.console.internal.query.Query;
+import carousel.console.internal.query.Topic;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.ConsolePeers;
 import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.support.NodeServices;
+import carousel.console.internal.support.SharedCalls;
 import carousel.console.internal.view.ClusterPoller;
 import carousel.console.internal.view.ClusterView;
 import carousel.console.internal.view.InstalledBundle;
@@ -29,11 +33,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +52,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The console without its web server. It responds to queries about this node and queries the other nodes. It activates
@@ -60,15 +65,16 @@ public final class ClusterConsole {
     private static final int MAX_QUEUED_REQUESTS = 64;
     private static final byte[] EMPTY = {};
 
-    private record CachedDetails(long revision, long epochSecond, Future<byte[]> details) {}
+    private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
 
     private final InstantSource clock = InstantSource.system();
     private final Timeline timeline = new Timeline(clock);
-    private final Sampler sampler = new Sampler(timeline);
+    private final Sampler sampler;
     private final ViewFeed feed = new ViewFeed();
     private final Semaphore collecting = new Semaphore(1);
     private final Map<Cmap, CmapTrack> reloads = new ConcurrentHashMap<>();
-    private final Map<Integer, CachedDetails> cachedDetails = new ConcurrentHashMap<>();
+    private final SharedCalls sharedCalls = new SharedCalls(System::nanoTime);
+    private final Set<Integer> invalidReporters = ConcurrentHashMap.newKeySet();
     private final ExecutorService handlerThreads = new ThreadPoolExecutor(
             HANDLER_THREADS,
             HANDLER_THREADS,
@@ -77,6 +83,7 @@ public final class ClusterConsole {
             new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS),
             Blocking.threads("requests"));
     private final NodeServices services;
+    private final NodeQueries queries;
     private final ActionRunner actions;
     private final NodeDiagnostics diagnostics;
     private final ConsolePeers peers;
@@ -87,12 +94,15 @@ public final class ClusterConsole {
     public ClusterConsole(
             BundleContext context, @Reference(target = "(" + Node.READY + "=true)") Node node, @Reference Cpg cpg) {
         services = new NodeServices(context, node, cpg);
+        // The version is read now, because an upgrade replaces the file while the old release still runs.
+        sampler = new Sampler(timeline, services.readVersion());
+        queries = new NodeQueries(services);
         actions = new ActionRunner(action -> ActionPlanner.of(action, services), timeline);
         diagnostics = new NodeDiagnostics(services, this::localDetails);
         peers = new ConsolePeers(new RequestHandler(), handlerThreads, TimeUnit.MILLISECONDS.toMicros(clock.millis()));
-        poller = new ClusterPoller(services, sampler, peers, feed, clock);
+        poller = new ClusterPoller(services, sampler, timeline, peers, feed, clock);
         peers.join(cpg);
-        quorumListeners = Stream.<QuorumListener>of(timeline, state -> poller.publishSoon())
+        quorumListeners = Stream.<QuorumListener>of(timeline, poller)
                 .map(listener -> context.registerService(QuorumListener.class, listener, null))
                 .toList();
         context.addBundleListener(timeline);
@@ -133,33 +143,44 @@ public final class ClusterConsole {
         return services.stateDirectory();
     }
 
-    /**
-     * Returns a node's {@link NodeReport.Details} as JSON. All open browser pages ask for the details at the same
-     * moment, so their calls share one request over the ring.
-     */
+    /** Returns a node's {@link NodeReport.Details} as JSON. */
     byte[] details(int nodeId) {
-        FutureTask<byte[]> call = new FutureTask<>(() -> peers.call(nodeId, ConsolePeers.Kind.DETAILS, EMPTY));
-        CachedDetails fresh = new CachedDetails(
-                poller.revisionOf(nodeId).orElseGet(timeline::revision),
-                clock.instant().getEpochSecond(),
-                call);
-        cachedDetails.values().removeIf(old -> old.epochSecond() != fresh.epochSecond());
-        CachedDetails shared =
-                cachedDetails.merge(nodeId, fresh, (old, next) -> old.revision() == next.revision() ? old : next);
-        if (fresh.equals(shared)) {
-            call.run();
+        long revision = poller.revisionOf(nodeId).orElseGet(timeline::revision);
+        return sharedCalls.get(
+                Map.entry(nodeId, revision),
+                () -> JsonBytes.of(JsonBytes.readComplete(
+                        call(nodeId, ConsolePeers.Kind.DETAILS, EMPTY), NodeReport.Details.class)));
+    }
+
+    /** Returns a node's data for one page as JSON. */
+    byte[] query(Query query) {
+        Topic topic = query.topic();
+        return sharedCalls.get(
+                query,
+                () -> query.node() == peers.self()
+                        ? queries.respond(topic)
+                        : topic.validate(call(query.node(), ConsolePeers.Kind.DETAILS, JsonBytes.of(topic))));
+    }
+
+    private byte[] call(int nodeId, ConsolePeers.Kind kind, byte[] body) {
+        if (nodeId != peers.self() && !peers.nodes().contains(nodeId)) {
+            throw new ConsoleException(
+                    services.status().ring().members().contains(nodeId)
+                            ? "The node runs Corosync, or Carousel without the console bundle."
+                            : "The node is not in the ring.");
         }
-        return Blocking.result(shared.details());
+        return peers.call(nodeId, kind, body);
     }
 
     /** Returns the {@link Action.Preview} of an action as JSON. */
     byte[] preview(Action action) {
-        return peers.call(action.node(), ConsolePeers.Kind.PREVIEW, JsonBytes.of(action));
+        return JsonBytes.of(JsonBytes.readComplete(
+                call(action.node(), ConsolePeers.Kind.PREVIEW, JsonBytes.of(action)), Action.Preview.class));
     }
 
     void perform(Action.Confirmed confirmed, String user) {
-        peers.call(
-                confirmed.action().node(), ConsolePeers.Kind.PERFORM, JsonBytes.of(new Action.Signed(confirmed, user)));
+        call(confirmed.action().node(), ConsolePeers.Kind.PERFORM, JsonBytes.of(new Action.Signed(confirmed, user)));
+        sharedCalls.clear();
     }
 
     IncidentArchive.Summary collect(Path file) {
@@ -169,7 +190,7 @@ public final class ClusterConsole {
         try {
             return IncidentArchive.collect(
                     ClusterView.names(services.status()),
-                    (nodeId, offset) -> peers.call(nodeId, ConsolePeers.Kind.DIAGNOSTICS, JsonBytes.of(offset)),
+                    (nodeId, offset) -> call(nodeId, ConsolePeers.Kind.DIAGNOSTICS, JsonBytes.of(offset)),
                     file);
         } finally {
             collecting.release();
@@ -191,14 +212,27 @@ public final class ClusterConsole {
             if (kind == ConsolePeers.Kind.POLL) {
                 poller.pollReceived();
             } else if (feed.isWatched()) {
-                poller.reportReceived(nodeId, JsonBytes.read(body, NodeReport.class));
+                reportReceived(nodeId, body);
+            }
+        }
+
+        private void reportReceived(int nodeId, byte[] body) {
+            try {
+                poller.reportReceived(nodeId, JsonBytes.readComplete(body, NodeReport.class));
+            } catch (ConsoleException e) {
+                if (invalidReporters.add(nodeId)) {
+                    LOG.warn("The console ignores malformed reports from node {}: {}", nodeId, e.getMessage());
+                }
             }
         }
 
         @Override
         public byte[] handle(int nodeId, ConsolePeers.Kind kind, byte[] body) {
             return switch (kind) {
-                case DETAILS -> JsonBytes.of(localDetails());
+                case DETAILS ->
+                    body.length == 0
+                            ? JsonBytes.of(queries.secrets().maskEvents(localDetails()))
+                            : queries.respond(JsonBytes.read(body, Topic.class));
                 case PREVIEW -> JsonBytes.of(actions.preview(JsonBytes.read(body, Action.class)));
                 case DIAGNOSTICS -> diagnostics.chunk(nodeId, JsonBytes.read(body, Integer.class));
                 case PERFORM -> {

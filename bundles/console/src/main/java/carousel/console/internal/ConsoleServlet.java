@@ -2,6 +2,7 @@ package carousel.console.internal;
 
 import carousel.api.log.Priority;
 import carousel.console.internal.action.Action;
+import carousel.console.internal.query.Query;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.web.RequestAuthenticator;
@@ -81,6 +82,14 @@ final class ConsoleServlet extends HttpServlet {
             case "POST /api/details" -> {
                 authenticator.requireViewer(request);
                 respond(response, console.details(body(request, Integer.class)));
+            }
+            case "POST /api/query" -> {
+                authenticator.requireViewer(request);
+                Query query = body(request, Query.class);
+                if (query.topic().requiresOperator()) {
+                    authenticator.requireOperator(request);
+                }
+                respond(response, console.query(query));
             }
             case "POST /api/forecast" -> {
                 authenticator.requireOperator(request);

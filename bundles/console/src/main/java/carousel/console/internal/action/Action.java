@@ -5,21 +5,34 @@ import com.google.gson.annotations.SerializedName;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An action that an operator requests on a node.
  *
- * @param subject a log level, link number or bundle id; empty if the kind needs none
+ * @param subject a log level, link number, bundle id, weight or parent's node id; empty if the kind needs none
+ * @param target an application's name, a satellite's node id or {@code POOL/BACKEND}; empty if the kind needs none
  */
-public record Action(Kind kind, int node, String subject) {
+public record Action(Kind kind, int node, String subject, String target) {
     private static final Pattern SUBJECT = Pattern.compile("\\w{0,16}");
+    private static final Pattern TARGET = Pattern.compile("\\P{Cc}{0,512}");
 
     public Action {
         Objects.requireNonNull(kind);
         if (!SUBJECT.matcher(subject).matches()) {
-            throw new IllegalArgumentException("The action's subject (a log level, link number or bundle id) must have"
-                    + " at most 16 letters, digits or underscores.");
+            throw new IllegalArgumentException(
+                    "The action's subject must have at most 16 letters, digits or underscores.");
         }
+        target = Objects.requireNonNullElse(target, ""); // release 0.2.0 sends none
+        if (!TARGET.matcher(target).matches()) {
+            throw new IllegalArgumentException("The action's target must have at most 512 printable characters.");
+        }
+    }
+
+    /** Creates an action without a target. */
+    public Action(Kind kind, int node, String subject) {
+        this(kind, node, subject, "");
     }
 
     public enum Kind {
@@ -29,10 +42,22 @@ public record Action(Kind kind, int node, String subject) {
         LINK_IN,
         STOP_NODE,
         START_BUNDLE,
-        STOP_BUNDLE
+        STOP_BUNDLE,
+        START_APPLICATION,
+        STOP_APPLICATION,
+        RESTART_APPLICATION,
+        MOVE_SATELLITE,
+        UNPIN_SATELLITE,
+        DRAIN_PARENT,
+        RESUME_PARENT,
+        SPREAD_SATELLITES,
+        ENABLE_BACKEND,
+        DRAIN_BACKEND,
+        DISABLE_BACKEND,
+        SET_WEIGHT
     }
 
-    /** The impact preview that the operator must confirm. */
+    /** The impact preview that the operator must confirm. {@code quorum} is the main risk, to quorum or a service. */
     public record Preview(String title, String effect, Votes.Outcome quorum) {}
 
     /** An action with the impact preview that the operator confirmed. Its JSON field names must not change. */
@@ -54,7 +79,9 @@ public record Action(Kind kind, int node, String subject) {
 
     @Override
     public String toString() {
-        return (verb() + " " + subject).strip() + " on node " + node;
+        return Stream.of(verb(), target, subject, "on node " + node)
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(" "));
     }
 
     private String verb() {

@@ -69,6 +69,18 @@ public final class ActionPlanner {
             case STOP_NODE -> planner.stopNode();
             case START_BUNDLE -> planner.startBundle(planner.bundle(action.subject()));
             case STOP_BUNDLE -> planner.stopBundle(planner.bundle(action.subject()));
+            case START_APPLICATION -> new ApplicationPlanner(services, action.target()).start();
+            case STOP_APPLICATION -> new ApplicationPlanner(services, action.target()).stop();
+            case RESTART_APPLICATION -> new ApplicationPlanner(services, action.target()).restart();
+            case MOVE_SATELLITE -> new SatellitePlanner(services).move(action.target(), action.subject());
+            case UNPIN_SATELLITE -> new SatellitePlanner(services).unpin(action.target());
+            case DRAIN_PARENT -> new SatellitePlanner(services).drain(action.subject());
+            case RESUME_PARENT -> new SatellitePlanner(services).resume(action.subject());
+            case SPREAD_SATELLITES -> new SatellitePlanner(services).spread();
+            case ENABLE_BACKEND -> new BackendPlanner(services, action.target()).enable();
+            case DRAIN_BACKEND -> new BackendPlanner(services, action.target()).drain();
+            case DISABLE_BACKEND -> new BackendPlanner(services, action.target()).disable();
+            case SET_WEIGHT -> new BackendPlanner(services, action.target()).setWeight(action.subject());
         };
     }
 

@@ -78,6 +78,12 @@ final class StopWarning {
         if (registers(essential, Sam.class)) {
             warning.add("Supervised applications may be stopped: " + names(applications(services)) + ".");
         }
+        if (services.has(Sam.class)
+                && Stream.of(Sam.class, Cpg.class, Quorum.class).anyMatch(type -> registers(essential, type))
+                && services.query(Sam.class, Sam::applications).stream()
+                        .anyMatch(status -> status.singleton() != null)) {
+            warning.add("Singletons that run on this node stop, and move to another node.");
+        }
         return Optional.of(warning.add(connectedClients(services)).toString());
     }
 

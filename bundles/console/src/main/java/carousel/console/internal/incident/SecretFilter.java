@@ -10,16 +10,17 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Removes one node's secrets from the files of an incident archive. It learns them from the configuration, and masks
+ * Removes one node's secrets from pages and incident archives. It learns them from the configuration, and masks
  * them in other files as well, because logs quote the output of applications and may have been written by an earlier
- * version. The configuration must therefore come first. Not thread-safe.
+ * version. The configuration must therefore come first. Thread-safe, except for {@link #removeFrom}.
  */
-final class SecretFilter {
+public final class SecretFilter {
     private static final String OMITTED = "(left out)";
     private static final String SEPARATOR = " = ";
     private static final byte MASK = '*';
@@ -33,6 +34,10 @@ final class SecretFilter {
     private static final Pattern SECRET_NAME =
             Pattern.compile(".*(key|pwd|pass|auth|community)|.*(secret|passw|passphrase|credential|webhook)[^.]*");
 
+    /** Matches what a health check sends, which may be a login, and a path with a query. Applies to KEY=VALUE. */
+    private static final Pattern CHECK_REQUEST =
+            Pattern.compile("maglev\\.check\\.[^=]*\\.(send=|send_hex=|path=.*\\?)");
+
     /** Matches keys that end in "token", except in Corosync's own sections, where "token" is a timeout. */
     private static final Pattern TOKEN_NAME = Pattern.compile("(?!totem\\.|runtime\\.).*token");
 
@@ -44,6 +49,22 @@ final class SecretFilter {
 
     /** The secrets to mask. Each char of a string holds one byte of the secret's UTF-8 encoding. */
     private final Set<String> values = new HashSet<>();
+
+    /** Returns a filter that masks the secrets among these keys and values. */
+    public static SecretFilter of(Map<String, String> configuration) {
+        SecretFilter filter = new SecretFilter();
+        configuration.forEach((key, value) -> {
+            if (isSecret(key.toLowerCase(Locale.ROOT), value)) {
+                filter.remember(key, value);
+            }
+        });
+        return filter;
+    }
+
+    /** Returns the value of a configuration key, or a placeholder if it is a secret. */
+    public static String visibleValue(String key, String value) {
+        return isSecret(key.toLowerCase(Locale.ROOT), value) ? OMITTED : value;
+    }
 
     /** Removes the secret values from {@code KEY = VALUE} lines, and remembers them for masking other files. */
     private String omitFromConfiguration(String lines) {
@@ -66,6 +87,7 @@ final class SecretFilter {
                 || (COMMAND_LINE.matcher(key).matches() && !value.matches("alive|heartbeat"))
                 || SECRET_NAME.matcher(key).matches()
                 || TOKEN_NAME.matcher(key).matches()
+                || CHECK_REQUEST.matcher(key + "=" + value).lookingAt()
                 || value.contains("://");
     }
 
@@ -119,7 +141,10 @@ final class SecretFilter {
         return switch (file) {
             case NodeDiagnostics.CONFIGURATION ->
                 omitFromConfiguration(new String(content, UTF_8)).getBytes(UTF_8);
-            case NodeDiagnostics.DETAILS -> content.length == 0 ? content : maskEvents(content);
+            case NodeDiagnostics.DETAILS ->
+                content.length == 0
+                        ? content
+                        : JsonBytes.of(maskEvents(JsonBytes.readComplete(content, NodeReport.Details.class)));
             case NodeDiagnostics.DATAGRAMS -> content; // holds only numbers and addresses, no secrets
             default -> {
                 mask(content);
@@ -132,16 +157,15 @@ final class SecretFilter {
      * Masks secrets in the event messages only. Masking the whole JSON could corrupt a number or field name that
      * happens to match a secret.
      */
-    private byte[] maskEvents(byte[] json) {
-        NodeReport.Details details = JsonBytes.read(json, NodeReport.Details.class);
+    public NodeReport.Details maskEvents(NodeReport.Details details) {
         List<Timeline.Event> events = details.events().stream()
-                .map(event ->
-                        new Timeline.Event(event.epochMillis(), event.kind(), event.trouble(), masked(event.text())))
+                .map(event -> event.withText(masked(event.text())))
                 .toList();
-        return JsonBytes.of(new NodeReport.Details(details.bundles(), events, details.traffic()));
+        return new NodeReport.Details(details.bundles(), events, details.traffic());
     }
 
-    private String masked(String text) {
+    /** Returns the text with asterisks instead of the secrets. */
+    public String masked(String text) {
         byte[] bytes = text.getBytes(UTF_8);
         mask(bytes);
         return new String(bytes, UTF_8);

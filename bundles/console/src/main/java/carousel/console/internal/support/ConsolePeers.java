@@ -40,6 +40,10 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         POLL('L'),
         /** A broadcast that carries a {@link NodeReport}. */
         REPORT('R'),
+        /**
+         * Requests a node's details if the body is empty, and otherwise the topic that the body names. Topics have no
+         * kind of their own, because release 0.2.0 does not respond to an unknown kind.
+         */
         DETAILS('D'),
         PREVIEW('F'),
         PERFORM('P'),
@@ -85,7 +89,7 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         session.complete(cpg.join(GROUP, this));
     }
 
-    private int self() {
+    public int self() {
         return session.join().self().nodeId();
     }
 
@@ -108,7 +112,7 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
             return handler.handle(nodeId, kind, body);
         }
         if (!nodes().contains(nodeId)) {
-            throw new ConsoleException("Node " + nodeId + " is not in the ring, or has no console.");
+            throw new ConsoleException("The console of node " + nodeId + " has stopped.");
         }
         long number = numbers.incrementAndGet();
         Response response;

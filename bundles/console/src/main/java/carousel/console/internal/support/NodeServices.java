@@ -4,6 +4,8 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -23,8 +25,25 @@ public record NodeServices(BundleContext context, Node node, Cpg cpg) {
         return Blocking.result(node.configuration());
     }
 
+    /** Reads the version of the distribution. In another framework, returns the version of this bundle. */
+    public String readVersion() {
+        String home = context.getProperty("carousel.home");
+        String bundleVersion = context.getBundle().getVersion().toString();
+        try {
+            return home == null
+                    ? bundleVersion
+                    : Files.readString(Path.of(home, "lib", "VERSION")).strip();
+        } catch (IOException e) {
+            return bundleVersion;
+        }
+    }
+
     public Path stateDirectory() {
         return Path.of(context.getProperty("carousel.state"));
+    }
+
+    public boolean has(Class<?> type) {
+        return context.getServiceReference(type) != null;
     }
 
     /** Calls a service. Throws {@link ConsoleException} if no such service is registered. */

@@ -3,6 +3,10 @@ package carousel.console.internal.view;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.node.NodeStatus;
+import carousel.api.quorum.MembershipChange;
+import carousel.api.quorum.QuorumListener;
+import carousel.api.quorum.QuorumState;
+import carousel.api.totem.FailoverStatus;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsolePeers;
 import carousel.console.internal.support.JsonBytes;
@@ -24,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Samples this node every second, and polls the other nodes while a browser shows the console. Uses one thread. */
-public final class ClusterPoller implements AutoCloseable {
+public final class ClusterPoller implements QuorumListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final long PERIOD_MILLIS = 1000;
     /**
@@ -40,6 +44,9 @@ public final class ClusterPoller implements AutoCloseable {
 
     private static final long STALE_MILLIS = 5000;
 
+    /** A node that withdraws into quarantine first sends a leave message. This is the time for its reason to arrive. */
+    private static final long DEPARTURE_DELAY_MILLIS = 1000;
+
     private record ReceivedReport(long epochMillis, NodeReport report) {}
 
     private final ScheduledExecutorService thread =
@@ -49,6 +56,7 @@ public final class ClusterPoller implements AutoCloseable {
     private final AtomicBoolean publishScheduled = new AtomicBoolean();
     private final NodeServices services;
     private final Sampler sampler;
+    private final MembershipHistory membership;
     private final ConsolePeers peers;
     private final ViewFeed feed;
     private final InstantSource clock;
@@ -59,9 +67,15 @@ public final class ClusterPoller implements AutoCloseable {
     private long reportedRevision;
 
     public ClusterPoller(
-            NodeServices services, Sampler sampler, ConsolePeers peers, ViewFeed feed, InstantSource clock) {
+            NodeServices services,
+            Sampler sampler,
+            Timeline timeline,
+            ConsolePeers peers,
+            ViewFeed feed,
+            InstantSource clock) {
         this.services = services;
         this.sampler = sampler;
+        membership = new MembershipHistory(timeline);
         this.peers = peers;
         this.feed = feed;
         this.clock = clock;
@@ -96,6 +110,24 @@ public final class ClusterPoller implements AutoCloseable {
         publishSoon();
     }
 
+    @Override
+    public void quorumChanged(QuorumState state) {
+        publishSoon();
+    }
+
+    @Override
+    public void membershipChanged(MembershipChange change) {
+        long epochMillis = clock.millis();
+        thread.execute(guarded(() ->
+                membership.ringFormed(epochMillis, change, services.status().nodeNames())));
+        Futures.ignore(thread.schedule(guarded(this::recordDepartures), DEPARTURE_DELAY_MILLIS, TimeUnit.MILLISECONDS));
+    }
+
+    private void recordDepartures() {
+        FailoverStatus failover = Blocking.result(services.node().failoverStatus());
+        membership.recordDepartures(clock.millis(), failover, services.status().nodeNames());
+    }
+
     /** Schedules a view to be published shortly. */
     public void publishSoon() {
         if (feed.isWatched() && !publishScheduled.getAndSet(true)) {
@@ -107,18 +139,19 @@ public final class ClusterPoller implements AutoCloseable {
         publishScheduled.set(false);
         NodeStatus status = services.status();
         ClusterConfiguration configuration = services.configuration();
+        Diagnosis diagnosis = Blocking.result(Diagnosis.of(services.node()));
         received.values().removeIf(one -> !isWithin(one.epochMillis(), STALE_MILLIS));
         Map<Integer, NodeReport> reports = new HashMap<>();
         received.forEach((id, one) -> reports.put(id, one.report()));
-        reports.put(status.nodeId(), sampler.report(configuration));
+        reports.put(status.nodeId(), sampler.report(configuration, diagnosis.connectivity()));
         feed.publish(ClusterView.of(
                 clock.millis(),
                 status,
                 Votes.of(services, configuration.quorum()),
-                Blocking.result(services.cpg().groups()),
+                configuration.nodes(),
                 peers.nodes(),
                 reports,
-                Health.of(Blocking.result(Diagnosis.of(services.node())))));
+                Health.of(diagnosis)));
     }
 
     /** Handles a request for a report from a node whose console is open in a browser. */
@@ -137,7 +170,8 @@ public final class ClusterPoller implements AutoCloseable {
     }
 
     private void report() {
-        NodeReport report = sampler.report(services.configuration());
+        NodeReport report = sampler.report(
+                services.configuration(), Blocking.result(services.node().connectivity()));
         reportedMillis = clock.millis();
         reportedRevision = report.revision();
         // if this fails, the next poll triggers another report

@@ -1,10 +1,11 @@
 package carousel.console.internal.view;
 
-import carousel.api.cpg.GroupMember;
-import carousel.api.cpg.GroupName;
+import carousel.api.config.AddressText;
+import carousel.api.config.NodeConfiguration;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * The view sent to a page every second: the cluster as the serving node sees it, with the other nodes' reports.
  *
  * @param settled false while a ring is forming or synchronising
- * @param groupCount the total number of groups; {@code groups} may be truncated
  */
 public record ClusterView(
         long epochMillis,
@@ -26,12 +26,7 @@ public record ClusterView(
         boolean settled,
         Votes votes,
         List<ListedNode> nodes,
-        List<Group> groups,
-        int groupCount,
         Health health) {
-    private static final int MAX_GROUPS = 200;
-    private static final int MAX_MEMBERS = 32;
-
     /**
      * A node of the nodelist.
      *
@@ -42,32 +37,33 @@ public record ClusterView(
     record ListedNode(
             int id,
             String name,
+            List<String> addresses,
             boolean member,
             Votes.@Nullable Outcome ifGone,
             boolean console,
             @Nullable NodeReport report) {}
 
-    record Group(String name, int size, List<GroupMember> members) {}
-
     static ClusterView of(
             long epochMillis,
             NodeStatus status,
             Votes votes,
-            SortedMap<GroupName, List<GroupMember>> groups,
+            List<NodeConfiguration> nodelist,
             Set<Integer> consoles,
             Map<Integer, NodeReport> reports,
             Health health) {
         List<ListedNode> nodes = new ArrayList<>();
-        names(status)
-                .forEach((id, name) -> nodes.add(
-                        status.ring().members().contains(id)
-                                ? new ListedNode(
-                                        id, name, true, votes.without(id), consoles.contains(id), reports.get(id))
-                                : new ListedNode(id, name, false, null, false, null)));
-        List<Group> shown = groups.entrySet().stream()
-                .limit(MAX_GROUPS)
-                .map(group -> group(group.getKey(), group.getValue()))
-                .toList();
+        Map<Integer, List<String>> addresses = new HashMap<>();
+        nodelist.forEach(node -> addresses.put(
+                node.nodeId(),
+                node.addresses().values().stream().map(AddressText::of).toList()));
+        names(status).forEach((id, name) -> {
+            List<String> own = addresses.getOrDefault(id, List.of());
+            nodes.add(
+                    status.ring().members().contains(id)
+                            ? new ListedNode(
+                                    id, name, own, true, votes.without(id), consoles.contains(id), reports.get(id))
+                            : new ListedNode(id, name, own, false, null, false, null));
+        });
         boolean settled = status.synchronised() && status.ring().state() == RingState.OPERATIONAL;
         return new ClusterView(
                 epochMillis,
@@ -77,17 +73,7 @@ public record ClusterView(
                 settled,
                 votes,
                 nodes,
-                shown,
-                groups.size(),
                 health);
-    }
-
-    /** Escapes NUL bytes, because C clients often include the terminator in a group name. */
-    private static Group group(GroupName name, List<GroupMember> members) {
-        return new Group(
-                name.toString().replace("\0", "\\x00"),
-                members.size(),
-                members.subList(0, Math.min(members.size(), MAX_MEMBERS)));
     }
 
     /** Returns the names of the nodes in the nodelist, and of any unlisted members of a multicast ring. */

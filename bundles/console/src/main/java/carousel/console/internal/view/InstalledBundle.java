@@ -1,6 +1,7 @@
 package carousel.console.internal.view;
 
 import java.util.ArrayList;
+import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,9 +15,10 @@ import org.osgi.framework.wiring.BundleRevision;
  *
  * @param provides the extensions that it provides, such as {@code transport udp}
  * @param vital whether stopping it would stop the console, which then could not restart it
+ * @param library whether it only provides classes, so that there is nothing to stop
  */
 public record InstalledBundle(
-        long id, String name, String version, String state, List<String> provides, boolean vital) {
+        long id, String name, String version, String state, List<String> provides, boolean vital, boolean library) {
     private static final Pattern VITAL = Pattern.compile(
             "carousel\\.(api|console|engine|knet|loop|native|totem|totemudp|service\\.cpg)|org\\.apache\\.felix\\.(configadmin|scr|http\\..*)");
 
@@ -46,7 +48,16 @@ public record InstalledBundle(
                 state,
                 provides,
                 bundle.getBundleId() == Constants.SYSTEM_BUNDLE_ID
-                        || VITAL.matcher(name).matches());
+                        || VITAL.matcher(name).matches(),
+                isLibrary(bundle));
+    }
+
+    private static boolean isLibrary(Bundle bundle) {
+        Dictionary<String, String> headers = bundle.getHeaders("");
+        return bundle.getBundleId() != Constants.SYSTEM_BUNDLE_ID
+                && bundle.getRegisteredServices() == null
+                && headers.get(Constants.BUNDLE_ACTIVATOR) == null
+                && headers.get("Service-Component") == null;
     }
 
     public static String nameOf(Bundle bundle) {

@@ -1,6 +1,7 @@
 package carousel.console.internal.view;
 
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The report that a node sends while a console page is open.
@@ -8,13 +9,22 @@ import java.util.List;
  * @param debug {@code logging.debug}
  * @param traffic the samples of the last few seconds, oldest first
  * @param revision changes whenever the node's {@link Details} should be fetched again
+ * @param version empty if the node runs release 0.2.0, which does not report it
+ * @param processId the id of the node's process, or 0 with release 0.2.0
  */
-public record NodeReport(int id, String debug, List<Link> links, List<Traffic> traffic, long revision) {
+public record NodeReport(
+        int id, String debug, List<Link> links, List<Traffic> traffic, long revision, String version, long processId) {
     public NodeReport {
         if (traffic.isEmpty()) {
             throw new IllegalArgumentException("The node has not sampled its traffic statistics yet.");
         }
         links = List.copyOf(links);
+        version = Objects.requireNonNullElse(version, "");
+    }
+
+    /** Creates a report as release 0.2.0 sends it. */
+    public NodeReport(int id, String debug, List<Link> links, List<Traffic> traffic, long revision) {
+        this(id, debug, links, traffic, revision, "", 0);
     }
 
     /** A link. Its state is {@code up}, {@code down}, or {@code out} if it is disabled or has no transport. */
@@ -27,7 +37,11 @@ public record NodeReport(int id, String debug, List<Link> links, List<Traffic> t
             boolean active,
             long latencyMicros,
             int lossPercent,
-            int mtuBytes) {}
+            int mtuBytes) {
+        Link withLatency(long micros) {
+            return new Link(peer, number, transport, address, state, active, micros, lossPercent, mtuBytes);
+        }
+    }
 
     /** The rates of messages sent to the ring and of bytes sent on the links. */
     public record Traffic(long epochMillis, long messagesPerSecond, long bytesPerSecond) {}

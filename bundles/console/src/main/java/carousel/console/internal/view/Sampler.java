@@ -1,7 +1,10 @@
 package carousel.console.internal.view;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.knet.ConnectivityView;
 import carousel.api.knet.LinkStatus;
+import carousel.api.knet.PathReport;
+import carousel.api.knet.PeerReport;
 import carousel.api.node.NodeStatus;
 import carousel.console.internal.view.NodeReport.Traffic;
 import java.util.ArrayDeque;
@@ -26,13 +29,15 @@ public final class Sampler {
     private record Totals(long epochMillis, long messages, long bytes) {}
 
     private final Timeline timeline;
+    private final String version;
     private final Deque<Traffic> traffic = new ArrayDeque<>();
     private Map<LinkId, LinkHistory> histories = Map.of();
     private List<NodeReport.Link> links = List.of();
     private @Nullable Totals totals;
 
-    public Sampler(Timeline timeline) {
+    public Sampler(Timeline timeline, String version) {
         this.timeline = timeline;
+        this.version = version;
     }
 
     synchronized void sample(NodeStatus status, long epochMillis) {
@@ -70,13 +75,34 @@ public final class Sampler {
         return count <= 0 || millis <= 0 ? 0 : Math.round(count * 1000.0 / millis);
     }
 
-    synchronized NodeReport report(ClusterConfiguration configuration) {
+    synchronized NodeReport report(ClusterConfiguration configuration, ConnectivityView connectivity) {
         return new NodeReport(
                 configuration.local().nodeId(),
                 Objects.toString(configuration.map().get("logging.debug"), "off"),
-                links,
+                withRecentRoundTrips(links, connectivity),
                 traffic().subList(Math.max(0, traffic.size() - REPORTED_SAMPLES), traffic.size()),
-                timeline.revision());
+                timeline.revision(),
+                version,
+                ProcessHandle.current().pid());
+    }
+
+    /** Replaces knet's running mean, in which the slow first heartbeats of a starting node dominate for minutes. */
+    static List<NodeReport.Link> withRecentRoundTrips(List<NodeReport.Link> links, ConnectivityView connectivity) {
+        Map<LinkId, Long> recentMicros = new HashMap<>();
+        List<PeerReport> peers = connectivity.reports().isEmpty()
+                ? List.of()
+                : connectivity.reports().get(0).peers();
+        for (PeerReport peer : peers) {
+            for (PathReport path : peer.links()) {
+                if (path.roundTripMicros() > 0) {
+                    recentMicros.put(new LinkId(peer.nodeId(), path.linkNumber()), path.roundTripMicros());
+                }
+            }
+        }
+        return links.stream()
+                .map(link -> link.withLatency(
+                        recentMicros.getOrDefault(new LinkId(link.peer(), link.number()), link.latencyMicros())))
+                .toList();
     }
 
     public synchronized List<Traffic> traffic() {

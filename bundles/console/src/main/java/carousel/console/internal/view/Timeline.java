@@ -5,7 +5,6 @@ import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
-import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
 import carousel.text.log.Futures;
@@ -14,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
 import org.slf4j.Logger;
@@ -35,7 +33,21 @@ public final class Timeline implements QuorumListener, BundleListener {
         ACT
     }
 
-    public record Event(long epochMillis, Kind kind, boolean trouble, String text) {}
+    /**
+     * An event.
+     *
+     * @param departedNode the node whose exit from the ring the event explains, or 0. Then {@code trouble} is false if
+     *     the exit was intended
+     */
+    public record Event(long epochMillis, Kind kind, boolean trouble, String text, int departedNode) {
+        public Event(long epochMillis, Kind kind, boolean trouble, String text) {
+            this(epochMillis, kind, trouble, text, 0);
+        }
+
+        public Event withText(String other) {
+            return new Event(epochMillis, kind, trouble, other, departedNode);
+        }
+    }
 
     private final InstantSource clock;
     private final Deque<Event> events = new ArrayDeque<>();
@@ -47,12 +59,16 @@ public final class Timeline implements QuorumListener, BundleListener {
         revision = clock.millis(); // so revisions do not repeat after a restart
     }
 
-    public synchronized void add(Kind kind, boolean trouble, String text) {
+    public void add(Kind kind, boolean trouble, String text) {
+        add(new Event(clock.millis(), kind, trouble, text));
+    }
+
+    synchronized void add(Event event) {
         if (events.size() == MAX_EVENTS) {
             events.removeFirst();
         }
-        events.add(new Event(
-                clock.millis(), kind, trouble, text.substring(0, Math.min(text.length(), MAX_TEXT_CHARACTERS))));
+        events.add(
+                event.withText(event.text().substring(0, Math.min(event.text().length(), MAX_TEXT_CHARACTERS))));
         revision++;
     }
 
@@ -70,21 +86,6 @@ public final class Timeline implements QuorumListener, BundleListener {
             quorate = state.quorate();
             add(Kind.QUORUM, !quorate, quorate ? "Quorum gained" : "Quorum lost");
         }
-    }
-
-    @Override
-    public void membershipChanged(MembershipChange change) {
-        add(
-                Kind.MEMBERSHIP,
-                !change.left().isEmpty(),
-                "Ring " + change.ring() + nodes("; members: ", change.members()) + nodes("; joined: ", change.joined())
-                        + nodes("; left: ", change.left()));
-    }
-
-    private static String nodes(String prefix, List<Integer> ids) {
-        return ids.isEmpty()
-                ? ""
-                : ids.stream().map(Integer::toUnsignedString).collect(Collectors.joining(", ", prefix, ""));
     }
 
     @Override

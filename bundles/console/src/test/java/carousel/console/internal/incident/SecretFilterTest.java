@@ -7,6 +7,7 @@ import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.view.NodeReport;
 import carousel.console.internal.view.Timeline;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +59,21 @@ class SecretFilterTest {
         assertEquals(
                 "http://********@example.org:80/******* answers; see http://localhost:9665/",
                 clean("carousel.log", "http://ops:p@ss@example.org:80/T/B?x=1 answers; see http://localhost:9665/"));
+    }
+
+    @Test
+    void omitsSecretsFromPages() {
+        for (String key : List.of(
+                "totem.key",
+                "maglev.hash_key",
+                "maglev.check.a.send",
+                "maglev.check.a.path",
+                "sam.application.0.environment.A")) {
+            assertEquals("(left out)", SecretFilter.visibleValue(key, "/?a=b\nc"), key);
+            assertEquals("got *******", SecretFilter.of(Map.of(key, "/?a=b\nc")).masked("got /?a=b\nc"), key);
+        }
+        assertEquals("/ready", SecretFilter.visibleValue("maglev.check.a.path", "/ready"));
+        assertEquals("3000", SecretFilter.visibleValue("runtime.config.totem.token", "3000"));
     }
 
     @Test

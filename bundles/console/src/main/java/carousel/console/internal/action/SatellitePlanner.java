@@ -1,0 +1,100 @@
+package carousel.console.internal.action;
+
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteStatus;
+import carousel.api.satellite.Satellites;
+import carousel.console.internal.action.ActionPlanner.Plan;
+import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.support.NodeServices;
+import carousel.console.internal.view.Votes.Outcome;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+
+/** Plans the assignment of satellites to parents. Previews contain no counts, which change while satellites move. */
+final class SatellitePlanner {
+    private static final Outcome MOVES = new Outcome(
+            true, "The processes on a satellite that moves leave and rejoin their groups, and lose their locks.");
+    private static final Outcome NO_MOVES = new Outcome(false, "No connected satellite moves immediately.");
+
+    private final NodeServices services;
+    private final SatelliteOverview overview;
+
+    SatellitePlanner(NodeServices services) {
+        this.services = services;
+        overview = services.query(Satellites.class, Satellites::overview);
+    }
+
+    Plan move(String satelliteId, String parentId) {
+        SatelliteStatus satellite = satellite(satelliteId);
+        SatelliteOverview.Parent parent = parent(parentId);
+        if (parent.draining()) {
+            throw new ConsoleException(name(parent) + " is drained. Resume it first.");
+        }
+        return plan(
+                "Move " + satellite.name() + " to " + name(parent),
+                "The satellite is pinned to that parent, so automatic rebalancing does not move it away.",
+                MOVES,
+                satellites -> satellites.move(satellite.nodeId(), parent.nodeId()));
+    }
+
+    Plan unpin(String satelliteId) {
+        SatelliteStatus satellite = satellite(satelliteId);
+        return plan(
+                "Unpin " + satellite.name(),
+                "Automatic rebalancing may move the satellite again.",
+                NO_MOVES,
+                satellites -> satellites.unpin(satellite.nodeId()));
+    }
+
+    Plan drain(String parentId) {
+        SatelliteOverview.Parent parent = parent(parentId);
+        boolean isLast = overview.parents().stream().allMatch(other -> other.equals(parent) || other.draining());
+        return plan(
+                "Drain " + name(parent),
+                "Its satellites move to other parents. It accepts no satellites until you resume it or it restarts.",
+                isLast ? new Outcome(true, "No other parent accepts satellites.") : MOVES,
+                satellites -> satellites.drain(parent.nodeId()));
+    }
+
+    Plan resume(String parentId) {
+        SatelliteOverview.Parent parent = parent(parentId);
+        return plan(
+                "Resume " + name(parent),
+                "The parent accepts satellites again.",
+                NO_MOVES,
+                satellites -> satellites.resume(parent.nodeId()));
+    }
+
+    Plan spread() {
+        return plan(
+                "Spread the satellites evenly",
+                "All pins are removed, and the satellites without preferred parents are redistributed now.",
+                MOVES,
+                Satellites::spread);
+    }
+
+    private SatelliteStatus satellite(String id) {
+        return overview.satellites().stream()
+                .filter(satellite ->
+                        Integer.toUnsignedString(satellite.nodeId()).equals(id))
+                .findFirst()
+                .orElseThrow(() -> new ConsoleException("There is no satellite with the node id \"" + id + "\"."));
+    }
+
+    private SatelliteOverview.Parent parent(String id) {
+        return overview.parents().stream()
+                .filter(parent -> Integer.toUnsignedString(parent.nodeId()).equals(id))
+                .findFirst()
+                .orElseThrow(() -> new ConsoleException("The ring has no parent with the node id \"" + id + "\"."));
+    }
+
+    private String name(SatelliteOverview.Parent parent) {
+        return services.status()
+                .nodeNames()
+                .getOrDefault(parent.nodeId(), "node " + Integer.toUnsignedString(parent.nodeId()));
+    }
+
+    private Plan plan(String title, String effect, Outcome impact, Function<Satellites, Future<Void>> request) {
+        return new Plan(title, effect, impact, () -> services.query(Satellites.class, request));
+    }
+}
