@@ -16,7 +16,7 @@ import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 
 /** Explains why Declarative Services components are not running. */
 record ComponentDiagnosis(Bundles bundles, ServiceComponentRuntime runtime) {
-    /** Returns one message per problem. A satisfied component that waits for its first user has none. */
+    /** Returns one message per problem. A delayed component that waits for its first user has none. */
     List<String> problems(Bundle bundle) {
         return runtime.getComponentDescriptionDTOs(bundle).stream()
                 .flatMap(component ->
@@ -48,6 +48,13 @@ record ComponentDiagnosis(Bundles bundles, ServiceComponentRuntime runtime) {
                 case ComponentConfigurationDTO.UNSATISFIED_REFERENCE ->
                     Stream.of(instance.unsatisfiedReferences)
                             .forEach(reference -> reasons.add(waitsFor(component, reference)));
+                case ComponentConfigurationDTO.SATISFIED -> {
+                    // Felix records no failure if the class or its activate method is missing.
+                    if (component.immediate) {
+                        reasons.add(
+                                "failed to activate, or is still activating. \"log:display OSGI\" shows the errors.");
+                    }
+                }
                 default -> {}
             }
         }
