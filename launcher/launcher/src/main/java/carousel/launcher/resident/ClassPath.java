@@ -17,7 +17,7 @@ final class ClassPath {
 
     /** Jar entries with these prefixes are not preloaded, because a running node never uses them. */
     private static final List<String> UNUSED =
-            List.of("META-INF/", "carousel/launcher/shell/", "carousel/launcher/jar/");
+            List.of("META-INF/", "carousel/launcher/shell/", "carousel/launcher/jar/", "carousel/text/command/");
 
     private ClassPath() {}
 
