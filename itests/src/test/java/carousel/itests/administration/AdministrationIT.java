@@ -104,7 +104,8 @@ class AdministrationIT {
         assertContains(node(1).shell("help carousel:deploy"), "node by node");
         assertContains(node(1).shell("config -h"), "FACTORY~NAME");
         assertFails("on node4 ring", "There is no node \"node4\"");
-        assertFails("on --timeout 0 all ring", "a timeout of 1 to 3600");
+        assertFails("on --timeout 0 all ring", "--timeout, expected 1 to 3600");
+        assertContains(node(1).shell("on 2 'ring; bundle:list | grep carousel.knet'"), "carousel.knet");
         assertFails("deploy " + directory.resolve("none.jar"), "No such file");
         assertFails("deploy " + directory.resolve("corosync.conf"), "is not a bundle");
         assertFails("undeploy carousel.engine", "No bundle carousel.engine is deployed");

@@ -74,6 +74,8 @@ class KarafIT {
                 karaf.program("find", karaf.file("data/carousel").toString(), "-type", "s"),
                 "no shell besides Karaf's");
         assertContains("unrecognized option '--nonsense'", karaf.shell("carousel:ring --nonsense"));
+        assertContains("cpg members GROUP", karaf.shell("carousel:cpg -h | grep members"));
+        assertContains("List Threshold", karaf.shell("bundle:list")); // Karaf's own command
     }
 
     @Test
