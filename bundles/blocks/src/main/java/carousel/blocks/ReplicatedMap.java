@@ -45,11 +45,16 @@ public final class ReplicatedMap implements AutoCloseable {
     private final ReplicatedState state;
     private final CompletableFuture<Void> listenerLoaded = new CompletableFuture<>();
 
+    /** The last change that was submitted while the map was loading. Changes are applied in order. */
+    private volatile CompletableFuture<?> lastEarlyChange = CompletableFuture.completedFuture(null);
+
     ReplicatedMap(MapTable table, ReplicatedState state, Callbacks callbacks) {
         this.callbacks = callbacks;
         this.table = table;
         this.state = state;
-        Futures.ignore(state.ready().thenRun(() -> table.afterListener(() -> listenerLoaded.complete(null))));
+        Futures.ignore(state.ready()
+                .thenCompose(ready -> lastEarlyChange.handle((result, failure) -> null))
+                .thenRun(() -> table.afterListener(() -> listenerLoaded.complete(null))));
         Futures.ignore(state.ended().thenAccept(listenerLoaded::completeExceptionally));
     }
 
@@ -76,12 +81,20 @@ public final class ReplicatedMap implements AutoCloseable {
 
     /**
      * Returns a future that completes when this member has the group's map and accepts changes, and the listener has
-     * received the initial entries. See {@link
-     * ReplicatedState#ready}.
+     * received the initial entries. Changes that were submitted while the map was loading have then been applied, unless
+     * they failed. See {@link ReplicatedState#ready}.
      */
     public CompletableFuture<Void> ready() {
         // The relay keeps the callbacks of this future off the listener's thread.
         return state.ready().thenCompose(ready -> callbacks.toOwn(listenerLoaded));
+    }
+
+    private CompletableFuture<byte[]> submitCommand(ByteBuffer command) {
+        CompletableFuture<byte[]> result = state.submit(command);
+        if (!listenerLoaded.isDone() && !result.isDone()) {
+            lastEarlyChange = result;
+        }
+        return result;
     }
 
     /**
@@ -125,7 +138,7 @@ public final class ReplicatedMap implements AutoCloseable {
 
     private CompletableFuture<Optional<String>> change(
             byte kind, String key, @Nullable String expected, @Nullable String value) {
-        return state.submit(MapTable.command(kind, key, expected, value)).thenApply(response -> {
+        return submitCommand(MapTable.command(kind, key, expected, value)).thenApply(response -> {
             if (MapTable.isMapFull(response)) {
                 throw Limits.stateFull("ReplicatedMap.MAX_BYTES", MAX_BYTES);
             }

@@ -134,6 +134,18 @@ class ReplicatedMapTest {
     }
 
     @Test
+    void readyWaitsForChangesThatWereSubmittedWhileLoading() {
+        Callbacks callbacks = SimulatedCallbacks.of(group);
+        MapTable table = new MapTable("map", null, 20, callbacks);
+        ReplicatedMap late = new ReplicatedMap(
+                table,
+                new ReplicatedState(group.cpg(3), "map", 3, table, group.executor(), group.environment()),
+                callbacks);
+        Futures.ignore(late.put("a", "1"));
+        assertEquals(Optional.of("1"), await(late.ready().thenApply(ready -> late.get("a"))));
+    }
+
+    @Test
     void rejectsWritesWhenFull() {
         await(maps.get(0).put("key", "0123456789"));
         CompletableFuture<Optional<String>> tooMuch = maps.get(1).put("other", "0123456789");
