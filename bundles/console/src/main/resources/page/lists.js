@@ -7,7 +7,7 @@ import { searchCard } from './search.js';
 import { change, mayAct, nameOf, state } from './state.js';
 
 const TONES = { active: 'good', unresolved: 'bad' };
-/** Linux has no larger process id. A node uses such ids when it joins a group more than once. */
+/** Linux has no larger process id. A node uses such ids for its internal groups and for repeated joins. */
 const MAX_PROCESS_ID = 2 ** 22;
 
 const stateBadge = word => badge(TONES[word] ?? 'idle', word);
@@ -18,7 +18,7 @@ export function groups(view) {
   const reports = new Map(view.nodes.map(node => [node.id, node.report]));
   const processName = ({ nodeId, processId }) => processId > MAX_PROCESS_ID || processId === reports.get(nodeId)?.processId
     ? 'carousel'
-    : clients.get(nodeId)?.find(client => client.processId === processId)?.name ?? 'process';
+    : `${clients.get(nodeId)?.find(client => client.processId === processId)?.name ?? 'process'} ${processId >>> 0}`;
   return whenLoaded(query(servingNode(view), 'GROUPS'), ({ groups, total }) => searchCard({
     title: 'Process groups',
     tools: total > groups.length && muted(`the first ${groups.length} of ${total}`),
@@ -27,7 +27,7 @@ export function groups(view) {
       name || muted('(no name)'),
       size,
       h('span', {},
-        members.map(member => tag(`${nameOf(member.nodeId)} · ${processName(member)} ${member.processId >>> 0}`)),
+        members.map(member => tag(`${nameOf(member.nodeId)} · ${processName(member)}`)),
         size > members.length && muted(` and ${size - members.length} more`)),
     ]),
     empty: 'No process has joined a group.',

@@ -16,6 +16,17 @@ function identity({ kind, text, departedNode }) {
   return `${kind} ${(kind === 'MEMBERSHIP' && text.match(/^Ring [\w.]+/)?.[0]) || text}`;
 }
 
+/** Returns what an event is about. Reports of one state are not merged across a report of another state. */
+function subject(event) {
+  if (event.kind === 'LINK') return event.text.replace(/ (is|was) .*/, '');
+  return event.kind === 'QUORUM' ? event.kind : identity(event);
+}
+
+/** A second report from the same node is a repetition of the event, so it starts a new group. */
+const belongsTo = (group, report) => identity(group[0]) === identity(report)
+  && report.epochMillis - group[0].epochMillis < MERGE_MILLIS
+  && group.every(other => other.observer !== report.observer);
+
 /** Chooses the report to show. One received leave message proves a clean stop; otherwise the majority decides. */
 function representative(reports) {
   const support = report => reports.filter(other => other.text === report.text).length;
@@ -32,13 +43,12 @@ export function mergeEvents(detailsByNode, isSelected = () => true) {
   const groups = [];
   const latest = new Map();
   for (const report of reports) {
-    const group = latest.get(identity(report));
-    // A second report from the same node is a repetition of the event, such as a flapping link.
-    if (group && report.epochMillis - group[0].epochMillis < MERGE_MILLIS && group.every(other => other.observer !== report.observer)) {
+    const group = latest.get(subject(report));
+    if (group && belongsTo(group, report)) {
       group.push(report);
     } else {
       groups.push([report]);
-      latest.set(identity(report), groups.at(-1));
+      latest.set(subject(report), groups.at(-1));
     }
   }
   return groups.reverse().map(group => ({

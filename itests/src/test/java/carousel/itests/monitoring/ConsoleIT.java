@@ -143,7 +143,7 @@ class ConsoleIT {
         ring.node(3).shell("cpg join carousel.console; cpg send carousel.console Rubbish that is long enough");
         ring.node(3).shell("cpg join '<img src=x>'");
         page.press("groups");
-        page.awaitText("<img src=x> 1 node3 \u00b7 carousel " + ring.node(3).pid());
+        page.awaitText("<img src=x> 1 node3 \u00b7 carousel");
     }
 
     @Test
@@ -175,7 +175,7 @@ class ConsoleIT {
         assertFalse(page.text().contains(ConsoleWorkloads.SECRET));
         // Keys that are set at run time also count, and these make the list longer than 100 rows.
         for (int i = 0; i < 30; i++) {
-            ring.node(3).shell("cmapctl -s nodelist.note" + i + " str text");
+            ring.node(3).shell("cmapctl -s logging.note" + i + " str text");
         }
         page.press("Configuration");
         page.press("Show more");
@@ -211,7 +211,9 @@ class ConsoleIT {
     @Test
     void listsMovesAndDrainsSatellites() throws Exception {
         page.press("satellites");
-        try (BackgroundRun satellite = ConsoleWorkloads.startSatellite(directory, ring, directory.resolve("authkey"))) {
+        // As in Corosync, the key from totem.key includes the string's terminator.
+        Path key = Files.writeString(directory.resolve("satellite.key"), KEY + "\0");
+        try (BackgroundRun satellite = ConsoleWorkloads.startSatellite(directory, ring, key)) {
             satellite.awaitText("ready");
             page.awaitText("edge 1001 10.77.0.1:5405 \u2713 connected");
             page.awaitText("Actions rack-1 2001 127.0.1.1:5405 \u2715 unreachable");
@@ -465,8 +467,9 @@ class ConsoleIT {
         page.awaitText("node1 1 \u2715 failed since");
         page.awaitText("node4 4 ! stopped since");
         page.press("timeline");
-        page.awaitText("node1 crashed or became unreachable node2, node3, node4");
+        page.awaitText("node1 crashed or became unreachable node2, node3");
         page.awaitText("node4 stopped cleanly node2, node3");
+        page.awaitText("Stop node4, by admin (shell) from 127.0.0.1 through node 2 node2");
         page.inspect("departures");
     }
 }

@@ -179,8 +179,14 @@ public final class ClusterConsole {
     }
 
     void perform(Action.Confirmed confirmed, String user) {
-        call(confirmed.action().node(), ConsolePeers.Kind.PERFORM, JsonBytes.of(new Action.Signed(confirmed, user)));
+        Action action = confirmed.action();
+        Action.Signed signed = new Action.Signed(confirmed, user);
+        call(action.node(), ConsolePeers.Kind.PERFORM, JsonBytes.of(signed));
         sharedCalls.clear();
+        if (action.kind() == Action.Kind.STOP_NODE && action.node() != peers.self()) {
+            // The stopped node's own record of the action is lost with its timeline.
+            timeline.add(Timeline.Kind.ACT, false, confirmed.preview().title() + signed.origin(peers.self()));
+        }
     }
 
     IncidentArchive.Summary collect(Path file) {

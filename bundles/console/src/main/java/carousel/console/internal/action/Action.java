@@ -75,7 +75,12 @@ public record Action(Kind kind, int node, String subject, String target) {
      * page has authenticated the user.
      */
     public record Signed(
-            Confirmed confirmed, @SerializedName("who") String user) {}
+            Confirmed confirmed, @SerializedName("who") String user) {
+        /** Returns the end of a log line or event, which names the origin of the request. */
+        public String origin(int servingNodeId) {
+            return ", by " + user + " through node " + servingNodeId;
+        }
+    }
 
     @Override
     public String toString() {

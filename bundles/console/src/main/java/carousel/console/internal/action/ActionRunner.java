@@ -30,7 +30,7 @@ public final class ActionRunner {
         if (!running.tryAcquire()) {
             throw new ConsoleException("Another action is running on this node. Try again when it has finished.");
         }
-        String by = ", by " + signed.user() + " through node " + servingNodeId;
+        String by = signed.origin(servingNodeId);
         try {
             ActionPlanner.Plan plan = planner.apply(signed.confirmed().action());
             if (!plan.preview().equals(signed.confirmed().preview())) {
