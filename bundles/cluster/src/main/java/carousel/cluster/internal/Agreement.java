@@ -81,8 +81,8 @@ final class Agreement {
     /**
      * Decides the successor of the revision in {@code status}.
      *
-     * @param isForced whether the voters of the proposal decide unanimously, instead of a majority of the current voters.
-     *     That is safe only if the other nodes are down
+     * @param isForced whether the voters of the proposal decide unanimously, instead of a majority of the current
+     *     voters. That is safe only if the other nodes are down
      * @return the decided revision, which is another one if an earlier proposal may already have been decided
      */
     Revision decide(Replies status, Revision proposal, boolean isForced) throws ClusterException {
@@ -118,7 +118,8 @@ final class Agreement {
             }
         }
         throw ClusterException.undecided(
-                "The change was interrupted. It takes effect either on all nodes or on none when they can communicate again. Check with \"carousel cluster status\"."
+                "The change was interrupted. It takes effect either on all nodes or on none when "
+                        + "they can communicate again. Check with \"carousel cluster status\"."
                         + last.failures());
     }
 

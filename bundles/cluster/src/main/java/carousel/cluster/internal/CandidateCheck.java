@@ -25,7 +25,9 @@ import java.util.function.UnaryOperator;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.wiring.BundleWiring;
 
-/** Validates a proposed corosync.conf with the code that a start and a reload use, and against the state of the links. */
+/**
+ * Validates a proposed corosync.conf with the code that a start and a reload use, and against the state of the links.
+ */
 record CandidateCheck(NodeServices services, NodeStore store) {
     /** Returns the warnings that the running configuration does not have. */
     List<String> run(ConfigText text, Path keyFile, Set<Integer> ring, boolean isForced) throws ClusterException {
@@ -97,7 +99,9 @@ record CandidateCheck(NodeServices services, NodeStore store) {
         }
     }
 
-    /** Rejects a new port for an existing link. A reload ignores it, so the next node to restart would lose the link. */
+    /**
+     * Rejects a new port for an existing link. A reload ignores it, so the next node to restart would lose the link.
+     */
     private static void checkPorts(ClusterConfiguration running, ClusterConfiguration restarted)
             throws ClusterException {
         for (InterfaceConfiguration link : restarted.interfaces().values()) {

@@ -22,16 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the change protocol if this node has opted in through {@code init}, {@code join} or {@code adopt}. Otherwise it
- * opens no port and starts no thread.
+ * Starts the change protocol if this node has opted in through {@code init}, {@code join} or {@code adopt}. Otherwise
+ * it opens no port and starts no thread.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {ClusterComponent.class, QuorumListener.class},
         immediate = true)
 public final class ClusterComponent implements QuorumListener {
-    static final String NOT_MANAGED =
-            "\"carousel cluster\" does not manage this node. Create a cluster with \"carousel cluster init\", or take over the existing one with \"carousel cluster adopt\".";
+    static final String NOT_MANAGED = "\"carousel cluster\" does not manage this node. Create a cluster with \"carousel"
+            + " cluster init\", or take over the existing one with \"carousel cluster adopt\".";
 
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);

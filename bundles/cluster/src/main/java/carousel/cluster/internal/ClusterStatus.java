@@ -14,7 +14,9 @@ import java.util.Optional;
 record ClusterStatus(Replies replies, int localId, Host.Ring ring, int validTokens, List<String> problems) {
     private static final String CURRENT = "current";
 
-    /** Returns whether this node has its vote, and every responding voter is in the ring with the same configuration. */
+    /**
+     * Returns whether this node has its vote, and every responding voter is in the ring with the same configuration.
+     */
     boolean isSettled() {
         return state(localId).equals(CURRENT)
                 && replies.revision().voterIds().stream()
@@ -51,9 +53,9 @@ record ClusterStatus(Replies replies, int localId, Host.Ring ring, int validToke
                 new ArrayList<>(replies.messages(replies.byNode().keySet()));
         for (Member member : replies.revision().members()) {
             if (member.role() == Member.Role.JOINING) {
-                messages.add(
-                        replies.revision().name(member.id())
-                                + ": It gets its vote when it is in the ring. Start it and open the links' ports (UDP 5405), or remove it.");
+                messages.add(replies.revision().name(member.id())
+                        + ": It gets its vote when it is in the ring. Start it and open the links' ports "
+                        + "(UDP 5405), or remove it.");
             }
         }
         messages.addAll(problems);

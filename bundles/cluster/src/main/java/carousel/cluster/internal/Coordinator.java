@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Leads a change through its steps, and finishes the changes that other nodes left. Use it from one thread at a time. */
+/**
+ * Leads a change through its steps, and finishes the changes that other nodes left. Use it from one thread at a time.
+ */
 final class Coordinator {
     /** Computes the desired state from the current one. */
     interface Edit {
@@ -172,8 +174,8 @@ final class Coordinator {
                                     + ". If it returns, run \"systemctl disable --now corosync\" there.");
         }
         if (!change.removed().isEmpty()) {
-            output.accept(
-                    "A removed machine still knows the cluster key. To replace it, run \"carousel cluster rotate-key\".");
+            output.accept("A removed machine still knows the cluster key. To replace it, run \"carousel "
+                    + "cluster rotate-key\".");
         }
     }
 

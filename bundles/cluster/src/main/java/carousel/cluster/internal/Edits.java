@@ -194,8 +194,9 @@ final class Edits {
                 .or(() -> text.value("satellites", "certfile"))
                 .isPresent();
         if (!satellites(text).isEmpty() && !hasOwnCredentials && !isForced) {
-            throw new ClusterException(
-                    "The satellites use the cluster key, and this command does not reach them. Give them a join secret (docs/satellites.md), or use --force, then copy the new key to each satellite and reload it.");
+            throw new ClusterException("The satellites use the cluster key, and this command does not reach them. Give "
+                    + "them a join secret (docs/satellites.md), or use --force, then copy the new key "
+                    + "to each satellite and reload it.");
         }
         return base.withKey(key);
     }
@@ -218,11 +219,12 @@ final class Edits {
         if (!Set.copyOf(next.nodeIds()).equals(Set.copyOf(base.nodeIds()))) {
             throw new ClusterException(
                     "The file has the node ids " + next.nodeIds() + ", but the cluster has " + base.nodeIds()
-                            + ". Start from the current corosync.conf, and use \"carousel cluster join\" or \"remove\" to change the nodes.");
+                            + ". Start from the current corosync.conf, and use \"carousel cluster join\" or "
+                            + "\"remove\" to change the nodes.");
         }
         if (Votes.isTwoNode(text) && Votes.votingNodes(text) > 2) {
-            throw new ClusterException(
-                    "The file sets quorum.two_node for more than two nodes, so both sides of a partition would be quorate. Remove that key.");
+            throw new ClusterException("The file sets quorum.two_node for more than two nodes, so both sides of a "
+                    + "partition would be quorate. Remove that key.");
         }
         boolean isSame = text.version() <= base.text().version() && NodeStore.isSameFile(text, base.text());
         return isSame ? base : next;

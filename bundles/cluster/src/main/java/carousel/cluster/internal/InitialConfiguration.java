@@ -65,7 +65,9 @@ final class InitialConfiguration {
         }
     }
 
-    /** Returns whether a file has only the settings of Debian's example. Its section logging differs between releases. */
+    /**
+     * Returns whether a file has only the settings of Debian's example. Its section logging differs between releases.
+     */
     static boolean isExample(ConfigText text) {
         return text.settings().stream()
                 .allMatch(setting -> setting.startsWith("logging.") || DEBIAN_EXAMPLE.contains(setting));

@@ -29,8 +29,8 @@ record Installation(Path home) {
     }
 
     void startService() throws ClusterException {
-        String failure =
-                "The configuration is written, but the node did not start. See \"journalctl -u corosync\", then run \"systemctl enable --now corosync\".";
+        String failure = "The configuration is written, but the node did not start. See \"journalctl -u "
+                + "corosync\", then run \"systemctl enable --now corosync\".";
         // Enabling reloads systemd, which takes long.
         if (!run("systemctl", "is-enabled", UNIT).output().equals("enabled")) {
             require(failure, "systemctl", "enable", UNIT);

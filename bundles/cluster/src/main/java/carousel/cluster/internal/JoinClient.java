@@ -28,7 +28,8 @@ final class JoinClient implements AutoCloseable {
         } catch (IOException e) {
             throw new ClusterException(
                     "Cannot connect to TCP port " + (port + 1) + " of " + address + ": " + Connection.reason(e)
-                            + ".\nThe port is open only while a token is valid, so the token may have expired or been used.\n"
+                            + ".\nThe port is open only while a token is valid, so the token may have expired "
+                            + "or been used.\n"
                             + Tokens.NEW_TOKEN_HINT
                             + " Also check the firewall, and that the node runs.");
         }

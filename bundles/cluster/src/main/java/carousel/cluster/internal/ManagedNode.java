@@ -160,11 +160,14 @@ final class ManagedNode implements AutoCloseable {
             isSettled = participant.isVoter()
                     && participant.state().vote().accepted() == null
                     && status.where(reply -> !reply.isUpToDate(current)).isEmpty();
-            boolean isAlone = current.members().size() > 1 && status.succeeded().size() <= 1;
+            boolean isAlone = current.voterIds().stream().anyMatch(id -> id != participant.nodeId())
+                    && status.succeeded().size() <= 1;
             report(
                     isAlone
                             ? "This node reaches no other member on TCP port " + current.port()
-                                    + ", so its configuration may be outdated. If they are running, check the firewall. If they all have new addresses or joined after this node stopped, remove this node there and join it again with --force."
+                                    + ", so its configuration may be outdated. If they are running, check the firewall."
+                                    + " If they all have new addresses or joined after this node stopped, remove this "
+                                    + "node there and join it again with --force."
                             : "");
         } catch (ClusterException e) {
             report(e.reason());
@@ -184,7 +187,10 @@ final class ManagedNode implements AutoCloseable {
     }
 
     private void report(String problem) {
-        if (!problem.isEmpty() && !problem.equals(recoveryProblem) && !recovery.isClosed()) {
+        if (!problem.isEmpty()
+                && !problem.equals(recoveryProblem)
+                && !recovery.isClosed()
+                && !participant.isRetired()) {
             LOG.warn("Cannot synchronise the cluster's configuration yet. {}", problem.replaceAll("\n *", " "));
         }
         recoveryProblem = problem;

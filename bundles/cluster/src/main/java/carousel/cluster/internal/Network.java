@@ -2,8 +2,12 @@ package carousel.cluster.internal;
 
 import java.util.Collection;
 
-/** Carries requests between members. It does not use the ring, so it also reaches a node that has an old cluster key. */
+/**
+ * Carries requests between members. It does not use the ring, so it also reaches a node that has an old cluster key.
+ */
 interface Network {
-    /** Sends a request to members of a revision, which may include this node, and waits for each response or timeout. */
+    /**
+     * Sends a request to members of a revision, which may include this node, and waits for each response or timeout.
+     */
     Replies call(Revision revision, Collection<Integer> nodeIds, Request request);
 }

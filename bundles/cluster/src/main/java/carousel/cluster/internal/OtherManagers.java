@@ -9,10 +9,13 @@ import java.util.regex.Pattern;
 /** Recognises a corosync.conf that another tool generates, and would therefore overwrite. */
 final class OtherManagers {
     static final String MANUAL_STEPS =
-            "To make the change by hand: edit corosync.conf, raise totem.config_version, copy the file and any new key to every node, and run \"corosync-cfgtool -R\" on one (docs/changing-nodes.md).";
+            "To make the change by hand: edit corosync.conf, raise totem.config_version, copy"
+                    + " the file and any new key to every node, and run \"corosync-cfgtool -R\" on one "
+                    + "(docs/changing-nodes.md).";
 
-    private static final Pattern MARKER = Pattern.compile(
-            "(?i)ansible[ _]managed|do not (edit|modify)|(managed|generated) (by|with) (ansible|puppet|chef|salt|juju)");
+    private static final Pattern MARKER =
+            Pattern.compile("(?i)ansible[ _]managed|do not (edit|modify)|(managed|generated) (by|with) "
+                    + "(ansible|puppet|chef|salt|juju)");
 
     private OtherManagers() {}
 

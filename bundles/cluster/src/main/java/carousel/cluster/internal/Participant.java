@@ -239,7 +239,8 @@ final class Participant {
         try {
             if (ownsFiles) {
                 LOG.warn(
-                        "This node was removed from the cluster. It renames {} and the key file to *.removed, and stops",
+                        "This node was removed from the cluster. It renames {} and the key file to "
+                                + "*.removed, and stops",
                         store.configuration());
                 store.moveAside(store.configuration(), ".removed");
                 store.moveAside(NodeStore.keyFile(state.local().keyFile()), ".removed");

@@ -48,12 +48,23 @@ record Preflight(Replies status, Revision next, Host.Ring ring, ChangeOptions op
             throw new ClusterException("A change needs " + Agreement.majority(base()) + " of the "
                     + base().voterIds().size()
                     + " nodes. Nothing was changed." + status.failures()
-                    + "\nStart the missing nodes. If they are lost permanently, make sure that they are powered off, and run:\n    carousel cluster remove --force "
+                    + "\nStart the missing nodes. If they are lost permanently, make sure that they are"
+                    + " powered off, and run:\n    carousel cluster remove --force "
                     + base().names(status.failed()).replace(",", ""));
         }
     }
 
     private void checkRingTakesPart() throws ClusterException {
+        List<Integer> unlisted = ring.members().stream()
+                .filter(id -> !base().nodeIds().contains(id))
+                .toList();
+        if (!unlisted.isEmpty()) {
+            throw new ClusterException(
+                    "Nothing was changed, because the ring has members that the agreed nodelist does not: "
+                            + base().names(unlisted)
+                            + ". If they were just removed, try again. If another tool added them, adopt the "
+                            + "cluster again (docs/cluster.md).");
+        }
         List<Integer> unmanaged = base().nodeIds().stream()
                 .filter(id -> base().member(id).isEmpty())
                 .filter(id -> ring.members().contains(id) || !removed().contains(id))
@@ -61,7 +72,8 @@ record Preflight(Replies status, Revision next, Host.Ring ring, ChangeOptions op
         if (!unmanaged.isEmpty()) {
             throw new ClusterException(
                     "Nothing was changed, because these nodes are not managed: " + base().names(unmanaged)
-                            + ".\nOn Carousel 0.3.0 or later, adopt each with a token from \"carousel cluster token\". Corosync daemons and older nodes cannot take part.\n"
+                            + ".\nOn Carousel 0.3.0 or later, adopt each with a token from \"carousel cluster "
+                            + "token\". Corosync daemons and older nodes cannot take part.\n"
                             + OtherManagers.MANUAL_STEPS);
         }
         // A node without a vote may be removed although it cannot be reached, because a firewall may have stopped its
@@ -75,7 +87,8 @@ record Preflight(Replies status, Revision next, Host.Ring ring, ChangeOptions op
                     "Nothing was changed, because these members of the ring do not respond on TCP port " + base().port()
                             + ": "
                             + base().names(silent) + "." + status.failures()
-                            + "\nOpen that port between all nodes, or stop these nodes. Corosync daemons and nodes before 0.3.0 cannot take part.\n"
+                            + "\nOpen that port between all nodes, or stop these nodes. Corosync daemons and "
+                            + "nodes before 0.3.0 cannot take part.\n"
                             + OtherManagers.MANUAL_STEPS);
         }
     }
@@ -106,7 +119,8 @@ record Preflight(Replies status, Revision next, Host.Ring ring, ChangeOptions op
         Votes.advice(next.text()).ifPresent(output);
         if (before.isQuorate() && !after.isQuorate() && !options.isForced()) {
             throw new ClusterException(
-                    "The cluster would lose quorum, so nothing was changed. Start or remove the nodes that are down first, or use --force.");
+                    "The cluster would lose quorum, so nothing was changed. Start or remove the nodes"
+                            + " that are down first, or use --force.");
         }
     }
 

@@ -47,7 +47,9 @@ record Reply(
         return result == Result.OK;
     }
 
-    /** Returns whether the receiver decided a different revision with this number. Only a forced removal allows that. */
+    /**
+     * Returns whether the receiver decided a different revision with this number. Only a forced removal allows that.
+     */
     boolean conflictsWith(Revision own) {
         return isOk() && progress.sequence() == own.sequence() && progress.revisionId() != own.id();
     }

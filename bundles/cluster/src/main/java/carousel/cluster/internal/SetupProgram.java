@@ -103,15 +103,16 @@ public final class SetupProgram {
             return;
         }
         if (Files.exists(store.stateFile())) {
-            throw new ClusterException(
-                    "This machine already belongs to a cluster. Start its node, and see \"carousel cluster status\". To replace its configuration, remove it from that cluster or use --force.");
+            throw new ClusterException("This machine already belongs to a cluster. Start its node, and see \"carousel "
+                    + "cluster status\". To replace its configuration, remove it from that cluster or "
+                    + "use --force.");
         }
         boolean isReal = Files.exists(store.configuration())
                 && store.currentText().filter(InitialConfiguration::isExample).isEmpty();
         if (isReal || Files.exists(NodeStore.keyFile(keyFile))) {
-            throw new ClusterException(
-                    (isReal ? store.configuration() : NodeStore.keyFile(keyFile))
-                            + " already exists. To manage the existing cluster, use \"carousel cluster adopt\". To replace the file and keep a backup, use --force.");
+            throw new ClusterException((isReal ? store.configuration() : NodeStore.keyFile(keyFile))
+                    + " already exists. To manage the existing cluster, use \"carousel cluster adopt\"."
+                    + " To replace the file and keep a backup, use --force.");
         }
     }
 
@@ -212,16 +213,8 @@ public final class SetupProgram {
         }
         boolean isStoppedLater = startsService && Files.exists(store.stateFile());
         for (String address : isStoppedLater ? List.<String>of() : addresses) {
-            try {
-                new ServerSocket(
-                                revision.port(),
-                                1,
-                                LocalAddresses.resolve(address).get(0))
-                        .close();
-            } catch (IOException e) {
-                throw new ClusterException("Cannot listen on TCP port " + revision.port() + " of " + address + ": "
-                        + e.getMessage() + ". Stop the node or program that uses it.");
-            }
+            checkPortIsFree(address, revision.port());
+            checkPortIsFree(address, revision.joinPort());
         }
         Path candidate = store.configuration().resolveSibling(".corosync.conf.new");
         Path candidateKey = store.directory().resolve("candidate-key");
@@ -240,7 +233,18 @@ public final class SetupProgram {
         }
     }
 
-    /** Writes the files, and returns notices about backups. Once the state is stored, a starting node can do the rest. */
+    private static void checkPortIsFree(String address, int port) throws ClusterException {
+        try {
+            new ServerSocket(port, 1, LocalAddresses.resolve(address).get(0)).close();
+        } catch (IOException e) {
+            throw new ClusterException("Cannot listen on TCP port " + port + " of " + address + ": " + e.getMessage()
+                    + ". Stop the node or program that uses it.");
+        }
+    }
+
+    /**
+     * Writes the files, and returns notices about backups. Once the state is stored, a starting node can do the rest.
+     */
     private List<String> write(Revision revision, int nodeId, boolean isPrivate) throws ClusterException {
         if (startsService) {
             installation.stopService();

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The quorum that a configuration gives the current ring. It ignores options that change the expected votes at run time.
+ * The quorum that a configuration gives the current ring. It ignores options that change the expected votes at run
+ * time.
  *
  * @param needed the votes required for quorum, or 0 without votequorum
  * @param spareNodes how many more nodes can fail without a loss of quorum, whichever they are
@@ -67,7 +68,8 @@ record Votes(long expected, long needed, long present, int spareNodes) {
         }
         String risk = isTwoNode(text)
                 ? "With two_node, both nodes stay quorate if the network between them fails, so you need fencing.\n"
-                : "A cluster of two nodes needs both for quorum, because neither can tell a crash from a network failure.\n";
+                : "A cluster of two nodes needs both for quorum, because neither can tell a crash "
+                        + "from a network failure.\n";
         return Optional.of(risk + """
                 To survive a failure safely, join a third node, or add Corosync's quorum device: run corosync-qnetd on
                 a third machine, add a section quorum.device with "carousel cluster apply", and start corosync-qdevice

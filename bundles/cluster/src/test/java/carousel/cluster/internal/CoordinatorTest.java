@@ -165,6 +165,14 @@ class CoordinatorTest {
     }
 
     @Test
+    void doesNotDropAMemberThatAnotherToolAdded() {
+        Host withFourth = new SimulatedHost(first.store, () -> Set.of(1, 2, 3, 4));
+        Coordinator coordinator = new Coordinator(first.participant, first, withFourth, cluster.random);
+        Failures.expect(
+                "node 4", () -> coordinator.change(setToken(1), new ChangeOptions(false, true, true), line -> {}));
+    }
+
+    @Test
     void overwriteKeepsBackup() throws ClusterException {
         cluster.node(2).files.put(CONFIGURATION, Bytes.of("broken"));
         first.change(base -> Edits.apply(base, base.text(), ""), new ChangeOptions(false, false, true));

@@ -66,7 +66,8 @@ class EditsTest {
         Revision joined = join(base, "c", "fd00::3");
         String expected = FILE.replace(
                         "\t# More",
-                        "\n\tnode {\n\t\tname: c\n\t\tnodeid: 3\n\t\tring0_addr: fd00::3\n\t\tquorum_votes: 0\n\t}\n\t# More")
+                        "\n\tnode {\n\t\tname: c\n\t\tnodeid: 3\n\t\tring0_addr: "
+                                + "fd00::3\n\t\tquorum_votes: 0\n\t}\n\t# More")
                 .replace(" : 7", ": 8");
         assertEquals(
                 endings.apply(expected),

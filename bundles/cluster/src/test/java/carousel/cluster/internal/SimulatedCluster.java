@@ -21,7 +21,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the real protocol classes on one thread. Each message and each disk write is a step at which a fault can occur. */
+/**
+ * Runs the real protocol classes on one thread. Each message and each disk write is a step at which a fault can occur.
+ */
 final class SimulatedCluster {
     static final Path CONFIGURATION = Path.of("/etc/corosync/corosync.conf");
 
