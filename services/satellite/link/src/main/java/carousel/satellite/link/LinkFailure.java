@@ -4,6 +4,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /**
@@ -16,6 +17,9 @@ import javax.net.ssl.SSLException;
 public record LinkFailure(String reason, boolean isAuthentication) {
     private static final String REMEDY =
             "; give both nodes the same cluster key or join secret, or valid certificates of one authority";
+
+    /** Netty's native transport puts the name of the failed call before the operating system's message. */
+    private static final Pattern NATIVE_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");
 
     /** Derives the reason from a connection's exception. */
     public static LinkFailure of(Throwable failure) {
@@ -43,6 +47,9 @@ public record LinkFailure(String reason, boolean isAuthentication) {
             return new LinkFailure("the TLS " + detail, false);
         }
         return new LinkFailure(
-                innermost instanceof ClosedChannelException ? "the connection was closed" : detail, false);
+                innermost instanceof ClosedChannelException
+                        ? "the connection was closed"
+                        : NATIVE_CALL.matcher(detail).replaceFirst(""),
+                false);
     }
 }
