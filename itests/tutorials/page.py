@@ -5,26 +5,34 @@ a block says what it is:
 
     sh        commands that must succeed
     console   commands after a prompt, each followed by its output
+    text      the output of the preceding sh block, in which "..." stands for any text
     log       lines that the node logs
     other     the content of the file that the preceding paragraph names first, in backticks
+
+A comment such as <!-- test: power off the owner --> names an action or check that is not a command; see machines.py.
 """
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$|^<!-- test: ([\w ]+) -->$", re.MULTILINE | re.DOTALL)
 PLACE = re.compile(r"\*\*(?:on|in) ([\w ]+)\*\*", re.IGNORECASE)
 PROMPT = re.compile(r"^[#$] (.*)\n", re.MULTILINE)
 
 # The page tells its readers that these values differ on their machines.
-VARYING = re.compile(r"^(Date:|Ring ID:|Ring|High delivered|Messages \w+|Retransmissions|Tokens? \w+|Datagrams \w+) .*")
+VARYING = re.compile(r"^(Hello from) node[123]$")
 
 
 @dataclass(frozen=True)
 class Commands:
     place: str
     script: str
+    output: str = "..."
+
+    def matches(self, output: str) -> bool:
+        parts = (re.escape(" ".join(part.split())) for part in self.output.split("..."))
+        return re.fullmatch(".*".join(parts), " ".join(output.split())) is not None
 
 
 @dataclass(frozen=True)
@@ -56,7 +64,13 @@ class File:
     content: str
 
 
-Step = Commands | Query | LogLines | File
+@dataclass(frozen=True)
+class Action:
+    place: str
+    name: str
+
+
+Step = Commands | Query | LogLines | File | Action
 
 
 def stable_lines(output: str) -> list[str]:
@@ -72,8 +86,12 @@ def read_steps(page: Path) -> list[Step]:
         prose = text[position : block.start()]
         position = block.end()
         place = [place, *PLACE.findall(prose)][-1]
-        language, content = block.groups()
-        if language == "sh":
+        language, content, action = block.groups()
+        if action:
+            steps.append(Action(place, action))
+        elif language == "text" and isinstance(commands := steps[-1], Commands):
+            steps[-1] = replace(commands, output=content)
+        elif language == "sh":
             steps.append(Commands(place, content))
         elif language == "console":
             parts = PROMPT.split(content)[1:]

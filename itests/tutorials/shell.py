@@ -17,6 +17,11 @@ class StepFailed(Exception):
     pass
 
 
+def expect(condition: bool, failure: str) -> None:
+    if not condition:
+        raise StepFailed(failure)
+
+
 @dataclass(frozen=True)
 class Shell:
     """A place where commands run. The prefix is the command that enters it, such as nsenter."""
@@ -41,18 +46,24 @@ class Shell:
             raise StepFailed(f"{self.name}: exit status {result.returncode} from:\n{script}\n{result.stdout}")
         return result.stdout
 
+    def mismatch(self, command: str, expected: str, output: str) -> StepFailed:
+        return StepFailed(f"{self.name}: {command}\nExpected:\n{expected}\nThe output was:\n{output}")
+
     def await_output(self, command: str, matches: Callable[[str], bool], expected: str) -> None:
         """Repeats a command until it prints what the page shows, as a reader does who waits for the cluster."""
         deadline = time.monotonic() + OUTPUT_TIMEOUT_SECONDS
         while not matches(output := self.attempt(command).stdout):
             if time.monotonic() > deadline:
-                raise StepFailed(f"{self.name}: {command}\nThe page shows:\n{expected}\nThe output was:\n{output}")
+                raise self.mismatch(command, expected, output)
             time.sleep(RETRY_DELAY_SECONDS)
 
     def perform(self, step: Step) -> str:
         """Performs a step, and returns the output if the step consists of commands."""
         if isinstance(step, Commands):
-            return self.run(step.script)
+            output = self.run(step.script)
+            if not step.matches(output):
+                raise self.mismatch(step.script, step.output, output)
+            return output
         if isinstance(step, Query):
             self.await_output(step.command, step.matches, step.output)
         elif isinstance(step, LogLines):

@@ -1,0 +1,149 @@
+"""Runs the steps of a tutorial on three booted containers, including the actions that its comments name."""
+
+import os
+import re
+import shutil
+import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from itertools import repeat
+from pathlib import Path
+
+from page import Action, Commands, Step
+from shell import Shell, StepFailed, expect
+from traffic import Traffic
+
+ADDRESSES = {"node1": "192.0.2.1", "node2": "192.0.2.2", "node3": "192.0.2.3"}
+SERVICE_ADDRESS = "192.0.2.100"
+JOIN_TOKEN = re.compile(r"carousel cluster join \S+ (CRSL\S+)")
+
+# The machines have the packages of this host and no network, so apt must not know of newer versions, and host names are
+# not looked up in DNS. The firewall is on, which shows that the page names all ports.
+PREPARE_MACHINE = """
+rm -rf /var/lib/apt/lists/* /etc/corosync/authkey
+echo 'APT::Get::Assume-Yes "true";' > /etc/apt/apt.conf.d/99tutorial
+sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
+ufw --force enable
+"""
+
+PREPARE_SSH = """
+rm -f /etc/ssh/ssh_host_* /etc/ssh/sshd_config.d/*
+ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
+mkdir -p .ssh
+cat > .ssh/authorized_keys
+systemctl restart ssh
+ufw allow ssh
+"""
+
+
+class Machines:
+    def __init__(self, native: Path, work: Path) -> None:
+        """Takes the directory itests/native and an empty directory."""
+        hosts = " ".join(f"{name}={address}" for name, address in ADDRESSES.items())
+        self.script = ["env", f"BOOTED_HOSTS={hosts}", str(native / "booted-hosts"), str(work / "hosts")]
+        self.roots = {name: work / "hosts" / name for name in ADDRESSES}
+        self.shells = {name: Shell(name, [*self.script, "exec", name], "/root") for name in ADDRESSES}
+        self.traffic = Traffic(native / "cpgpeer.c")
+        self.join_tokens: list[str] = []
+        self.powered_off = ""
+        self.power_off_time = 0.0
+        self.first_owner = ""
+        self.first_fencing_token = 0
+        self.first_keys: set[bytes] = set()
+
+    def control(self, *arguments: str) -> None:
+        subprocess.run([*self.script, *arguments], check=True)
+
+    def boot(self, package: Path) -> None:
+        self.control("up", str(os.getpid()))
+        for root in self.roots.values():
+            shutil.copy(package, root / "root")
+        self.perform(Commands("each machine", PREPARE_MACHINE))
+        # Debian starts Corosync with an example file when it installs it. The other machines cover a stopped service.
+        self.shells["node2"].run("systemctl start corosync")
+
+    def set_up_ssh(self) -> None:
+        key = self.shells["node1"].run(
+            "mkdir -p .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cat .ssh/id_ed25519.pub;"
+            " echo 'StrictHostKeyChecking accept-new' > .ssh/config"
+        )
+        for shell in self.running():
+            shell.run(PREPARE_SSH, key)
+
+    def close(self) -> None:
+        self.traffic.stop_sending()
+        self.control("down")
+
+    def running(self) -> list[Shell]:
+        return [shell for shell in self.shells.values() if shell.name != self.powered_off]
+
+    def logs(self) -> str:
+        return "\n".join(shell.attempt("journalctl --priority notice --lines 40").stdout for shell in self.running())
+
+    def perform(self, step: Step) -> None:
+        if isinstance(step, Action):
+            {
+                "power off the owner": self.power_off_owner,
+                "check the new owner": self.check_new_owner,
+                "power on": self.power_on,
+                "start traffic": self.start_traffic,
+                "check the new key": self.check_new_key,
+                "check that no message was lost": self.traffic.check_after_removal_of_last_node,
+            }[step.name]()
+        elif step.place in ("each machine", "another machine"):
+            with ThreadPoolExecutor(len(self.shells)) as pool:
+                list(pool.map(Shell.perform, self.running(), repeat(step)))
+        else:
+            if isinstance(step, Commands) and "TOKEN" in step.script:
+                step = replace(step, script=step.script.replace("TOKEN", self.join_tokens.pop(0)))
+            self.join_tokens += JOIN_TOKEN.findall(self.shells[step.place].perform(step))
+
+    def only_machine(self, condition: str) -> Shell:
+        found = [shell for shell in self.running() if shell.attempt(condition).returncode == 0]
+        expect(len(found) == 1, f'"{condition}" must hold on one machine, but holds on {[s.name for s in found]}')
+        return found[0]
+
+    def owner(self) -> tuple[str, int]:
+        """Returns the machine that runs the service, and its fencing token, without asking Carousel."""
+        server = "pgrep -u www-data -x python3"
+        owner = self.only_machine(server)
+        holder = self.only_machine(f"ip -brief address | grep -F {SERVICE_ADDRESS}/")
+        expect(holder == owner, f"{owner.name} runs the application, but {holder.name} has the address")
+        page = f"Hello from {owner.name}\n"
+        for shell in self.running():
+            shell.await_output(f"curl --silent --max-time 2 http://{SERVICE_ADDRESS}:8080/", page.__eq__, page)
+        token = re.search(r"CAROUSEL_SAM_FENCING_TOKEN=(\d+)", owner.run(f"cat /proc/$({server})/environ"))
+        if token is None:
+            raise StepFailed(f"the application on {owner.name} has no fencing token")
+        return owner.name, int(token.group(1))
+
+    def power_off_owner(self) -> None:
+        self.first_owner, self.first_fencing_token = self.owner()
+        self.powered_off = self.first_owner
+        self.power_off_time = time.monotonic()
+        self.control("power-off", self.powered_off)
+
+    def check_new_owner(self) -> None:
+        if self.powered_off:
+            print(f"The service answered {time.monotonic() - self.power_off_time:.0f} s after the power-off.")
+        name, token = self.owner()
+        expect(name != self.first_owner, f"the service has returned to {name}")
+        expect(token > self.first_fencing_token, f"fencing token {token} follows {self.first_fencing_token}")
+
+    def power_on(self) -> None:
+        self.control("power-on", self.powered_off)
+        self.powered_off = ""
+
+    def keys(self) -> set[bytes]:
+        return {(root / "etc/corosync/authkey").read_bytes() for root in self.roots.values()}
+
+    def start_traffic(self) -> None:
+        self.first_keys = self.keys()
+        self.traffic.start([(shell, self.roots[shell.name] / "root") for shell in self.running()])
+
+    def check_new_key(self) -> None:
+        keys = self.keys()
+        expect(len(keys) == 1, "the machines have different keys")
+        expect(keys != self.first_keys, "the key has not changed")
+        self.traffic.check_undisturbed()

@@ -1,0 +1,111 @@
+"""Sends numbered messages from every machine through Corosync's libcpg, and checks what the machines deliver."""
+
+import subprocess
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+from threading import Event, Thread
+
+from shell import OUTPUT_TIMEOUT_SECONDS, Shell, expect
+
+SEND_INTERVAL_SECONDS = 0.02
+POLL_INTERVAL_SECONDS = 0.2
+MAX_MESSAGES = 30_000
+
+
+def await_condition(description: str, condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + OUTPUT_TIMEOUT_SECONDS
+    while not condition():
+        expect(time.monotonic() < deadline, f"timed out waiting until {description}")
+        time.sleep(POLL_INTERVAL_SECONDS)
+
+
+class Member:
+    """A cpgpeer process. It logs the length of each message, so the length serves as the sequence number."""
+
+    def __init__(self, node_id: int, shell: Shell, home: Path, stop: Event) -> None:
+        self.node_id = node_id
+        self.sent = 0
+        self.log = home / "traffic.log"
+        self.log.touch()
+        command = [*shell.prefix, f"{shell.directory}/cpgpeer", "traffic", f"{shell.directory}/{self.log.name}"]
+        self.process = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0
+        )
+        self.sender = Thread(target=self.send, args=[stop], daemon=True)
+
+    def send(self, stop: Event) -> None:
+        assert self.process.stdin is not None and self.process.stdout is not None
+        # The process exits when its node does. The checks notice if that happens to a node that was not removed.
+        with suppress(BrokenPipeError):
+            while self.sent < MAX_MESSAGES and not stop.wait(SEND_INTERVAL_SECONDS):
+                self.process.stdin.write(f"send 1 {self.sent + 1} ={self.sent + 1}\n".encode())
+                if self.process.stdout.readline() != b"sent 1\n":
+                    return
+                self.sent += 1
+
+    def events(self, kind: str) -> list[list[str]]:
+        complete_lines = self.log.read_text().split("\n")[:-1]
+        return [line.split()[1:] for line in complete_lines if line.startswith(kind)]
+
+    def group_sizes(self) -> list[int]:
+        return [int(change[0]) for change in self.events("C")]
+
+    def received_from(self, sender: "Member") -> list[int]:
+        return [int(length) for node, _, length, _ in self.events("M") if int(node) == sender.node_id]
+
+
+def await_delivery(members: list[Member], further_messages: int) -> None:
+    """Waits until all members have delivered what each has sent so far, and the given number of further messages."""
+    numbers = {sender: sender.sent + further_messages for sender in members}
+    await_condition(
+        f"every member has delivered the messages {list(numbers.values())}",
+        lambda: all(numbers[sender] in member.received_from(sender) for sender in members for member in members),
+    )
+
+
+class Traffic:
+    def __init__(self, source: Path) -> None:
+        self.source = source
+        self.members: list[Member] = []
+        self.stop = Event()
+
+    def start(self, machines: list[tuple[Shell, Path]]) -> None:
+        """Takes each machine's shell and the path of its working directory on this host, ordered by node id."""
+        for node_id, (shell, home) in enumerate(machines, start=1):
+            subprocess.run(["cc", "-o", home / "cpgpeer", self.source, "-lcpg", "-lcorosync_common"], check=True)
+            self.members.append(Member(node_id, shell, home, self.stop))
+        await_condition(
+            "all members have joined", lambda: all(len(machines) in member.group_sizes() for member in self.members)
+        )
+        for member in self.members:
+            member.sender.start()
+        await_delivery(self.members, 10)
+
+    def stop_sending(self) -> None:
+        self.stop.set()
+
+    def check_undisturbed(self) -> None:
+        await_delivery(self.members, 10)
+        for member in self.members:
+            sizes = member.group_sizes()
+            expect(sizes == sorted(sizes), f"node {member.node_id} saw a member leave; group sizes: {sizes}")
+
+    def check_after_removal_of_last_node(self) -> None:
+        *remaining, removed = self.members
+        await_condition("the removed node has disconnected its client", lambda: removed.process.poll() is not None)
+        await_delivery(remaining, 10)
+        self.stop_sending()
+        await_condition("the senders have stopped", lambda: not any(member.sender.is_alive() for member in remaining))
+        await_delivery(remaining, 0)
+        order = remaining[0].events("M")
+        for member in remaining:
+            expect(member.events("M") == order, f"node {member.node_id} delivered other messages, or in another order")
+        for sender in self.members:
+            numbers = remaining[0].received_from(sender)
+            expect(numbers == list(range(1, len(numbers) + 1)), f"gap or duplicate from {sender.node_id}: {numbers}")
+        # A message counts as sent once its sender has delivered it. Later ones may end with the removed node.
+        seen = removed.events("M")
+        expect(seen == order[: len(seen)], "the removed node delivered messages that the others did not")
+        print(f"The remaining nodes delivered the same {len(order)} messages without a gap.")
