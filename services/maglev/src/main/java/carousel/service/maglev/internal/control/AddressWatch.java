@@ -52,10 +52,9 @@ final class AddressWatch {
     synchronized void update(LongPredicate isFriend, long nowNanos) {
         long lifetimeNanos = CLAIM_INTERVALS * (isFree ? OWNER_PROBE_NANOS : CONFLICT_PROBE_NANOS);
         claimedNanos.values().removeIf(nanos -> nowNanos - nanos > lifetimeNanos);
-        rival = claimedNanos.keySet().stream()
-                .mapToLong(Long::longValue)
-                .filter(isFriend.negate())
-                .min();
+        // An owner's response must not turn into a conflict when this node later loses track of that owner.
+        claimedNanos.keySet().removeIf(isFriend::test);
+        rival = claimedNanos.keySet().stream().mapToLong(Long::longValue).min();
         isFree |= rival.isEmpty() && probes >= FIRST_PROBES && nowNanos - probedNanos >= FIRST_PROBE_NANOS;
     }
 

@@ -46,6 +46,13 @@ class AddressWatchTest {
     }
 
     @Test
+    void ownersResponseIsNoConflictAfterThisNodeHasLeftTheElection() {
+        run(1000, FRIEND);
+        watch.update(mac -> false, nowNanos);
+        assertEquals(OptionalLong.empty(), watch.rival());
+    }
+
+    @Test
     void laterRivalIsOnlyReported() {
         run(1000);
         run(6000, RIVAL);
