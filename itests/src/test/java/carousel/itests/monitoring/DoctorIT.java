@@ -30,7 +30,15 @@ class DoctorIT {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         console = ConsoleRing.start(
-                directory, 0, "--crypto", "aes256/sha256", "--token", "3000", "--set", "totem.quarantine_time=600000");
+                directory,
+                0,
+                (unused, id) -> {},
+                "--crypto",
+                "aes256/sha256",
+                "--token",
+                "3000",
+                "--set",
+                "totem.quarantine_time=600000");
         ring = console.ring();
         page = console.browser();
         Files.writeString(ring.node(1).deploy().resolveSibling("etc/carousel.notify.cfg"), "events = fault\n");
