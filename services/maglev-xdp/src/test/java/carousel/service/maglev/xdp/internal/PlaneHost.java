@@ -13,6 +13,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Runs both data planes on a host of the {@link Lan}, with direct routing to the hosts {@code a} and {@code b}. It reads
@@ -24,6 +25,7 @@ import java.util.List;
  *   <li>{@code reconcile}. This and the commands above print the devices, the number of addresses that can be
  *       forwarded, and the problems
  *   <li>{@code count PLANE} prints the number of packets that a plane has sent
+ *   <li>{@code untracked} prints the number of packets whose flow did not fit into the XDP program's table
  * </ul>
  */
 final class PlaneHost {
@@ -47,6 +49,11 @@ final class PlaneHost {
                     DataPlane plane = words.get(1).equals("tun") ? tun : xdp;
                     System.out.println(plane.counters().getOrDefault("io.tx_packets", 0L));
                 }
+                case "untracked" ->
+                    System.out.println(xdp.counters().entrySet().stream()
+                            .filter(counter -> counter.getKey().endsWith("conn_full"))
+                            .mapToLong(Map.Entry::getValue)
+                            .sum());
                 case "stop" -> {
                     for (DataPlane plane : planes) {
                         plane.stop(state);
@@ -87,6 +94,9 @@ final class PlaneHost {
     private static ForwardingState state(List<String> words) {
         States states = new States();
         states.hasTunnels = false;
+        // Closed flows of earlier tests stay for 10 s. In a small table they fill buckets, so new flows are not
+        // tracked.
+        states.connections = 1 << 16;
         states.interfaces = words.get(1).equals("none") ? List.of() : List.of(words.get(1));
         states.persistent = words.contains("persistent");
         for (String address : List.of(V4, V6)) {

@@ -156,6 +156,7 @@ class TwoServersTest {
     void drainingFlowsSurviveHandoversAndPlaneChanges() throws Exception {
         install(a, "eth0", "UP UP");
         open(PlaneHost.V4, "a b");
+        assertEquals("0", a.ask("untracked"), "only a tracked flow can stay on a draining backend");
         install(a, "eth0", "UP DRAINING");
         lan.run("a", "ip neighbour flush all");
         long before = count("tun");
