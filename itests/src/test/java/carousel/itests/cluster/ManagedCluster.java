@@ -52,8 +52,13 @@ final class ManagedCluster {
 
     /** Runs init or join for a node. */
     ProgramRun setUp(int id, String arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(
-                List.of(DISTRIBUTION.resolve("bin/carousel-cluster").toString()));
+        return setUp(List.of(), id, arguments);
+    }
+
+    /** Runs init or join through the command in {@code prefix}. */
+    ProgramRun setUp(List<String> prefix, int id, String arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(prefix);
+        command.add(DISTRIBUTION.resolve("bin/carousel-cluster").toString());
         command.addAll(List.of(arguments.split(" ", 0)));
         command.addAll(
                 List.of("-c", configuration(id).toString(), "--name", "node" + id, "--address", "127.0.0." + id));

@@ -94,6 +94,12 @@ record NodeStore(Disk disk, Path configuration) {
         return content == null || !content.digest().equals(digest);
     }
 
+    /** Returns whether init or join stored the state but not corosync.conf, without which no node can start. */
+    boolean isSetupUnfinished() throws ClusterException {
+        NodeState state = disk.read(configuration) == null ? load() : null;
+        return state != null && state.installed().sequence() == 0;
+    }
+
     /** Returns whether the machine was set up for another cluster without removing its state. */
     boolean isReassigned(NodeState state) {
         return state.installed().sequence() > 0

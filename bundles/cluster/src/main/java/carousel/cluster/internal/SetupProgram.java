@@ -99,7 +99,7 @@ public final class SetupProgram {
 
     private void checkUnconfigured() throws ClusterException {
         OtherManagers.check(store, NodeStore.keyFile(keyFile));
-        if (line.has("--force")) {
+        if (line.has("--force") || store.isSetupUnfinished()) {
             return;
         }
         if (Files.exists(store.stateFile())) {
@@ -243,7 +243,7 @@ public final class SetupProgram {
     }
 
     /**
-     * Writes the files, and returns notices about backups. Once the state is stored, a starting node can do the rest.
+     * Writes the files, and returns notices about backups. Once corosync.conf exists, a starting node can do the rest.
      */
     private List<String> write(Revision revision, int nodeId, boolean isPrivate) throws ClusterException {
         if (startsService) {
