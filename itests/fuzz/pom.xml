@@ -15,6 +15,8 @@
     <dependency><groupId>carousel</groupId><artifactId>carousel.service.satellite</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.console</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.administration</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.service.sam</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.cluster</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.itest.doubles</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId></dependency>
     <!-- link managers on virtual time, and every provider -->

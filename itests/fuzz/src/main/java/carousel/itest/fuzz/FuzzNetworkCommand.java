@@ -13,9 +13,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "carousel fuzz network",
         description = {
-            "Tests the parsers of satellite frames, TCP links and the internal process groups with a coverage-guided fuzzer"
-                    + " (Jazzer). The corpus is kept for the next run.",
-            "Targets: satellite, tcp, maglev, parents, console, administration."
+            "Tests the parsers of satellite frames, TCP links, internal process groups and cluster changes with a"
+                    + " coverage-guided fuzzer (Jazzer). The corpus is kept for the next run.",
+            "Targets: satellite, tcp, maglev, parents, console, administration, singletons, cluster."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,

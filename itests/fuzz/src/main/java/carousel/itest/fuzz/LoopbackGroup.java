@@ -25,11 +25,14 @@ import org.jspecify.annotations.Nullable;
 
 /** An internal group of two participants: the service under test, and a peer whose messages the fuzzer writes. */
 public final class LoopbackGroup implements Cpg, CpgSession {
+    /** Services have process ids from 2^30. */
+    private static final int PROCESS_ID = (1 << 30) + 100;
+
     /** The service under test. */
-    public static final GroupMember SELF = new GroupMember(1, 100);
+    public static final GroupMember SELF = new GroupMember(1, PROCESS_ID);
 
     /** The fuzzer. */
-    public static final GroupMember PEER = new GroupMember(2, 100);
+    public static final GroupMember PEER = new GroupMember(2, PROCESS_ID);
 
     private static final int MAX_MESSAGES_IN_A_ROW = 1000;
 

@@ -1,9 +1,11 @@
 package carousel.itest.fuzz;
 
 import carousel.administration.internal.AdministrationTarget;
+import carousel.cluster.internal.ClusterTarget;
 import carousel.console.internal.ConsoleTarget;
 import carousel.satellite.link.FrameTarget;
 import carousel.service.maglev.internal.control.BalancerTarget;
+import carousel.service.sam.internal.singleton.PlacementTarget;
 import carousel.service.satellite.internal.RosterTarget;
 import carousel.transport.tcp.internal.FramingTarget;
 import java.util.List;
@@ -16,7 +18,9 @@ enum NetworkTarget {
     MAGLEV(BalancerTarget.class),
     PARENTS(RosterTarget.class),
     CONSOLE(ConsoleTarget.class),
-    ADMINISTRATION(AdministrationTarget.class);
+    ADMINISTRATION(AdministrationTarget.class),
+    SINGLETONS(PlacementTarget.class),
+    CLUSTER(ClusterTarget.class);
 
     private final Class<?> entry;
 
@@ -42,6 +46,8 @@ enum NetworkTarget {
             case PARENTS -> RosterTarget.seeds();
             case CONSOLE -> ConsoleTarget.seeds();
             case ADMINISTRATION -> AdministrationTarget.seeds();
+            case SINGLETONS -> PlacementTarget.seeds();
+            case CLUSTER -> ClusterTarget.seeds();
         };
     }
 }

@@ -1,0 +1,104 @@
+package carousel.service.sam.internal.singleton;
+
+import carousel.api.quorum.QuorumState;
+import carousel.api.totem.RingId;
+import carousel.itest.doubles.ManualLoop;
+import carousel.itest.fuzz.GroupInput;
+import carousel.itest.fuzz.LoopbackGroup;
+import carousel.itest.fuzz.Violation;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Fuzzes the placement of a singleton with the reports of another node. Nothing may be thrown. The node may start an
+ * instance only with quorum, after its previous one has exited, and with a higher fencing token.
+ */
+public final class PlacementTarget {
+    private static final String NAME = "web";
+    private static final Map<String, LocalState> READY = Map.of(NAME, new LocalState(Availability.READY, false));
+    private static final PlacementSettings SETTINGS = new PlacementSettings(1, Set.of(1, 2), 1000, false);
+
+    private final ManualLoop loop = new ManualLoop();
+    private final LoopbackGroup cpg = new LoopbackGroup();
+    private final Placement placement =
+            new Placement(SETTINGS, loop, new FencingTokens(new AtomicLong(), () -> 0), new Checks());
+    private final PlacementGroup group = new PlacementGroup(loop, placement);
+    private long ringSequence;
+    private long lastToken;
+    private boolean isQuorate;
+    private boolean isRunning;
+
+    private PlacementTarget() {}
+
+    /** Called by Jazzer. */
+    public static void fuzzerTestOneInput(byte[] input) {
+        new PlacementTarget().play(input);
+    }
+
+    private void play(byte[] input) {
+        group.use(cpg);
+        placement.localChanged(READY, Set.of());
+        toggleQuorum();
+        cpg.togglePeer();
+        cpg.drain();
+        GroupInput.play(input, this::take);
+    }
+
+    private void take(int step, ByteBuffer message) {
+        switch (step) {
+            case 1 -> cpg.togglePeer();
+            case 2 -> toggleQuorum();
+            case 3 -> loop.advanceMillis(SETTINGS.takeoverDelayMillis());
+            case 4 -> {
+                isRunning = false;
+                placement.localChanged(READY, Set.of(lastToken));
+            }
+            default -> cpg.deliver(message);
+        }
+        cpg.drain();
+    }
+
+    private void toggleQuorum() {
+        isQuorate = !isQuorate;
+        placement.quorumChanged(new QuorumState(true, isQuorate, new RingId(1, ++ringSequence), List.of(1, 2)));
+    }
+
+    private final class Checks implements Placement.Actions {
+        @Override
+        public void send(Report report) {
+            group.send(report);
+        }
+
+        @Override
+        public void start(String name, long token) {
+            Violation.require(isQuorate, "an instance starts without quorum");
+            Violation.require(!isRunning, "a second instance starts");
+            Violation.require(token > lastToken, "the token " + token + " follows " + lastToken);
+            isRunning = true;
+            lastToken = token;
+        }
+
+        @Override
+        public void stop(String name, long token, long timeoutMillis, String reason) {
+            Violation.require(isRunning && token == lastToken, "an unknown instance is stopped");
+        }
+
+        @Override
+        public void updated() {
+            Violation.require(placement.statuses().keySet().stream().allMatch(NAME::equals), "a peer adds a singleton");
+        }
+    }
+
+    /** Returns well-formed inputs, in which the peer acknowledges the first claim and then runs a newer instance. */
+    public static List<byte[]> seeds() {
+        long first = (1L << 32) + 1;
+        Report.Entry newer = new Report.Entry(Availability.BUSY, first + 1, true, first + 1, true, 0);
+        return List.of(GroupInput.of(
+                new Report(0, false, Map.of(), Set.of()).encode(),
+                new Report(first, false, Map.of(), Set.of(new Report.Claim(1, first))).encode(),
+                new Report(first + 1, false, Map.of(NAME, newer), Set.of()).encode()));
+    }
+}
