@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +43,7 @@ class SecurityModelIT {
     private static final String BALANCERS = "maglev";
     private static final String PARENTS = "carousel/satellites";
     private static final String CONSOLES = "carousel.console";
+    private static final String SUPERVISORS = "carousel.sam";
     private static final String STOP_NODE = "{\"kind\": \"STOP_NODE\", \"node\": 2, \"subject\": \"\"}";
     private static final String STOP_ORDER = "{\"act\": " + STOP_NODE + ", \"forecast\": {\"title\": \"\"}}";
 
@@ -267,6 +270,26 @@ class SecurityModelIT {
             assertEquals("1001 (edge) parent 2", shell("carousel:satellites"));
         }
         assertEquals(losses, count("Satellite 1001 (edge) disconnected"));
+        try (RawMember member = cluster.join(actor, SUPERVISORS)) {
+            long forgedToken = 1L << 61;
+            member.send(message((byte) 1, forgedToken, (byte) 0, 0)); // a report without applications
+            changeBalancerLocally();
+            assertTrue(restartSingleton() < forgedToken);
+        }
+    }
+
+    /** Returns the fencing token of the new instance, which starts only when all participants have acknowledged it. */
+    private static long restartSingleton() throws Exception {
+        Await.until("the singleton runs", NamespaceRing.TIMEOUT, () -> fencingToken() > 0);
+        long before = fencingToken();
+        shell("carousel:sam restart web");
+        Await.until("the singleton has restarted", NamespaceRing.TIMEOUT, () -> fencingToken() > before);
+        return fencingToken();
+    }
+
+    private static long fencingToken() throws IOException {
+        Matcher token = Pattern.compile("\"fencing_token\": (\\d+)").matcher(shell("carousel:sam --json"));
+        return token.find() ? Long.parseLong(token.group(1)) : 0;
     }
 
     /** A parent that waits for a member calls no satellite, so it would not get back the one that it has released. */
@@ -275,7 +298,9 @@ class SecurityModelIT {
         try {
             members.add(cluster.join(actor, BALANCERS));
             members.add(cluster.join(actor, PARENTS));
+            members.add(cluster.join(actor, SUPERVISORS));
             changeBalancerLocally();
+            restartSingleton();
             long arrivals = count("Satellite 1001 (edge) is here");
             shell("carousel:satellites drain 2");
             Await.until(

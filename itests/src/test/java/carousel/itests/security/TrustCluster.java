@@ -91,6 +91,13 @@ final class TrustCluster {
                         address: 10.77.0.3
                     }
                 }
+                sam {
+                    application {
+                        name: web
+                        command: sleep 600
+                        singleton: yes
+                    }
+                }
                 maglev {
                     hook: %s
                     tunnel {
