@@ -258,7 +258,8 @@ class ToolsIT {
                                 "corosync-cmapctl -D track."))) {
                     assertEquals(new ProgramRun(0, "", ""), change);
                 }
-                all.awaitLines(12);
+                // Each count includes the first line, which is not an event.
+                all.awaitLines(13);
                 prefix.awaitLines(9);
                 key.awaitLines(7);
                 binary.awaitLines(3);
