@@ -203,7 +203,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         if (isOpen) {
             close();
         } else {
-            abort(); // Skip the TLS close alert: during the handshake, the peer would take it for a wrong key.
+            abort();
         }
         ConnectionListener current = listener;
         if (current != null) {
@@ -315,7 +315,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
     @Override
     public void close() {
-        if (!isClosed) {
+        if (tls != null && !tls.handshakeFuture().isDone()) {
+            abort(); // Skip the TLS close alert: during the handshake, the peer would take it for a wrong key.
+        } else if (!isClosed) {
             isClosed = true;
             deadline.cancel();
             channel.flush();

@@ -3,6 +3,7 @@ package carousel.transport.tcp.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.transport.LinkKeys;
@@ -14,9 +15,13 @@ import carousel.api.transport.TransportSettings;
 import carousel.itest.support.PacketRecorder;
 import carousel.loop.internal.NodeEventLoop;
 import carousel.transport.tcp.internal.RejectionLog.Cause;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +30,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class TlsTransportTest extends ConnectionContract {
@@ -122,6 +129,30 @@ class TlsTransportTest extends ConnectionContract {
             InetSocketAddress listening = address.get();
             run(() -> caller.connect(listening));
             assertEquals(caller.localAddress().getAddress(), failedPeer.get().getAddress());
+        }
+    }
+
+    /** The peer would report an alert during the handshake as a wrong key. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sendsNoAlertWhenAHandshakeTimesOutOrItsLinkCloses(boolean closesLink) throws Exception {
+        TransportEndpoint one = open("127.0.0.1", here);
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"))) {
+            server.setSoTimeout(20_000);
+            TransportLink link = run(() -> one.connect((InetSocketAddress) server.getLocalSocketAddress()));
+            try (Socket slowPeer = server.accept()) {
+                slowPeer.setSoTimeout(20_000);
+                DataInputStream in = new DataInputStream(slowPeer.getInputStream());
+                in.skipNBytes(3); // the type and version of the record that contains the ClientHello
+                in.skipNBytes(in.readUnsignedShort());
+                if (closesLink) {
+                    run(() -> {
+                        link.close();
+                        return null;
+                    });
+                }
+                assertThrows(SocketException.class, in::read, "a reset must follow, and no further record");
+            }
         }
     }
 
