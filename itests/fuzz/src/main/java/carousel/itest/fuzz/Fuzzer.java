@@ -14,6 +14,9 @@ final class Fuzzer {
     private static final int SECONDS_PER_INPUT = 20;
     private static final int MAX_MEMORY_MEGABYTES = 2048;
 
+    /** In a shorter run, the optimizing compiler takes more CPU time than it saves. */
+    private static final int MIN_SECONDS_FOR_C2 = 30;
+
     private final Path directory;
     private final Path corpus;
     private final Path findings;
@@ -46,6 +49,8 @@ final class Fuzzer {
         List<String> command = new ArrayList<>(List.of(
                 ProcessHandle.current().info().command().orElse("java"),
                 "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=" + (seconds < MIN_SECONDS_FOR_C2 ? 1 : 4),
                 "-cp",
                 Objects.requireNonNull(System.getProperty("java.class.path")),
                 "com.code_intelligence.jazzer.Jazzer",
