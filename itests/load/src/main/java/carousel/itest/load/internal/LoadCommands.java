@@ -49,7 +49,11 @@ public final class LoadCommands {
     /** Leaves CPU time for the other senders. */
     private static final long FLOW_PAUSE_MILLIS = 5;
 
-    private record Member(CpgSession session, Recorder recorder) {}
+    private record Member(CpgSession session, Recorder recorder) {
+        long ownDeliveries() {
+            return recorder.deliveredFrom(session.self());
+        }
+    }
 
     private record PendingSend(int sizeBytes, CompletableFuture<Void> sent) {}
 
@@ -119,15 +123,20 @@ public final class LoadCommands {
         private volatile boolean enough;
         private final CompletableFuture<Long> end;
 
-        Flow(String group, int atATime, long firstSeed, String kinds) {
+        Flow(String group, int atATime, long firstSeed, String kinds, int maxUndelivered) {
+            Member member = member(group);
+            long deliveredBefore = member.ownDeliveries();
             end = CompletableFuture.supplyAsync(
                     () -> {
                         long seed = firstSeed;
                         long sent = 0;
                         try {
                             while (!enough) {
-                                send(group, atATime, seed++, kinds);
-                                sent += atATime;
+                                long undelivered = sent - (member.ownDeliveries() - deliveredBefore);
+                                if (undelivered + atATime <= maxUndelivered) {
+                                    send(group, atATime, seed++, kinds);
+                                    sent += atATime;
+                                }
                                 Thread.sleep(FLOW_PAUSE_MILLIS);
                             }
                         } catch (ExecutionException | InterruptedException | TimeoutException e) {
@@ -139,10 +148,13 @@ public final class LoadCommands {
         }
     }
 
-    /** Begins to send as {@code load:send} does, again and again with the next seed. */
-    public String begin(String group, int atATime, long seed, String kinds) {
-        member(group);
-        flows.put(group, new Flow(group, atATime, seed, kinds));
+    /**
+     * Begins to send as {@code load:send} does, again and again with the next seed.
+     *
+     * @param maxUndelivered the maximum number of messages that this member has sent but not yet received
+     */
+    public String begin(String group, int atATime, long seed, String kinds, int maxUndelivered) {
+        flows.put(group, new Flow(group, atATime, seed, kinds, maxUndelivered));
         return "begun";
     }
 

@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
@@ -23,6 +25,7 @@ import java.util.zip.CRC32;
 final class Recorder implements GroupListener, AutoCloseable {
     private final Writer log;
     private final AtomicLong delivered = new AtomicLong();
+    private final Map<GroupMember, Long> deliveredBySender = new ConcurrentHashMap<>();
     /** Guarded by this. */
     private boolean paused;
 
@@ -32,6 +35,10 @@ final class Recorder implements GroupListener, AutoCloseable {
 
     long delivered() {
         return delivered.get();
+    }
+
+    long deliveredFrom(GroupMember sender) {
+        return deliveredBySender.getOrDefault(sender, 0L);
     }
 
     synchronized void pause() {
@@ -66,6 +73,7 @@ final class Recorder implements GroupListener, AutoCloseable {
         write(String.format(
                 "M %d %d %d %08x%n",
                 sender.nodeId(), Integer.toUnsignedLong(sender.processId()), length, crc.getValue()));
+        deliveredBySender.merge(sender, 1L, Long::sum);
         delivered.incrementAndGet();
     }
 
