@@ -2,6 +2,7 @@ package carousel.service.maglev.xdp.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maglev.Affinity;
 import carousel.api.maglev.Backend.Encapsulation;
@@ -15,6 +16,8 @@ import carousel.api.maglev.VirtualAddress.FlowKey;
 import carousel.service.maglev.internal.plane.MemoryPlane;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +98,39 @@ class SharedFlowsTest {
                 assertEquals(11, kernel.backend(flow(false, port)));
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20_000})
+    void establishedFlowsOfACrowdedTableSurviveADetach(int floodPackets) throws IOException {
+        user.share(kernel.state.sharedFlows());
+        int flows = states.connections / 2;
+        for (int port = 0; port < flows; port++) {
+            kernel.backend(flow(false, port));
+        }
+        for (int port = 0; port < floodPackets; port++) {
+            kernel.backend(syn("10.9.2.5", port));
+        }
+        drainFirst();
+        List<Integer> remembered = new ArrayList<>();
+        for (int port = 0; port < flows; port++) {
+            if (kernel.backend(flow(false, port)) == 11) {
+                remembered.add(port);
+            }
+        }
+        assertTrue(remembered.size() > 0.9 * flows, "XDP remembers only " + remembered.size() + " flows");
+
+        user.release(kernel.state.sharedFlows());
+        assertEquals(0, movedInUserSpace(remembered), "of " + remembered.size());
+        states.connections *= 2;
+        user.install(states.build());
+        assertEquals(0, movedInUserSpace(remembered), "after the table has grown");
+    }
+
+    private long movedInUserSpace(List<Integer> ports) {
+        return ports.stream()
+                .filter(port -> inUserSpace(flow(false, port)) != 11)
+                .count();
     }
 
     @ParameterizedTest

@@ -13,12 +13,15 @@ import carousel.service.maglev.internal.packet.ip.Flow;
 import carousel.service.maglev.internal.packet.ip.Protocol;
 import carousel.service.maglev.internal.packet.selection.FlowDirectory.Lookup;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Selects backends. A known flow keeps its backend. A new flow gets its client's backend if the service has affinity,
  * and otherwise that of the lookup table, and is then recorded.
  */
 public final class BackendSelector {
+    private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final int FIN = 0x01;
     private static final int SYN = 0x02;
@@ -83,8 +86,7 @@ public final class BackendSelector {
         tick(nowNanos);
         cacheVersion++;
         shared = flows;
-        connections.share(flows.connections(), seconds);
-        clients.share(flows.affinities(), seconds);
+        warnIfRejected(connections.share(flows.connections(), seconds), clients.share(flows.affinities(), seconds));
         exchangePathMtus(nowNanos);
     }
 
@@ -92,10 +94,19 @@ public final class BackendSelector {
     public void release(SharedFlows flows, long nowNanos) {
         if (flows.equals(shared)) {
             tick(nowNanos);
-            connections.release(seconds);
-            clients.release(seconds);
+            warnIfRejected(connections.release(seconds), clients.release(seconds));
             exchangePathMtus(nowNanos);
             shared = null;
+        }
+    }
+
+    private static void warnIfRejected(int flows, int affinities) {
+        if (flows > 0 || affinities > 0) {
+            LOG.warn(
+                    "Could not copy {} flows and {} client affinities between the data planes. They can move to"
+                            + " another backend if their pool has changed. Raise maglev.connections.",
+                    flows,
+                    affinities);
         }
     }
 

@@ -71,9 +71,14 @@ final class FlowDirectory {
         return true;
     }
 
-    /** Moves the entries to another plane's table. An entry that is already there wins, because that plane used it. */
-    void share(SharedFlows.Table table, int nowSeconds) {
+    /**
+     * Moves the entries to another plane's table. An entry that is already there wins, because that plane used it.
+     *
+     * @return the number of established entries that the other table did not take
+     */
+    int share(SharedFlows.Table table, int nowSeconds) {
         shared = table;
+        int rejected = 0;
         for (int at = own.next(FlowTable.NONE, nowSeconds); at != FlowTable.NONE; at = own.next(at, nowSeconds)) {
             Target backend = targets.get(own.target(at), own.generation(at));
             long key = own.key(at);
@@ -81,20 +86,45 @@ final class FlowDirectory {
                     || table.find(key, sharedEntry)
                     || table.put(key, backend.backendId, own.phase(at), own.remainingSeconds(at, nowSeconds))) {
                 own.remove(at);
+            } else if (isEstablished(own.phase(at))) {
+                rejected++;
             }
         }
+        own.recomputeOverflow();
+        return rejected;
     }
 
-    /** Copies the entries of the shared table into the own one, and stops using the shared table. */
-    void release(int nowSeconds) {
-        if (shared != null) {
-            shared.forEach(entry -> {
-                Target backend = targets.get(entry.backend);
-                if (backend != null) {
-                    own.put(entry.key, backend, entry.phase, entry.remainingSeconds, nowSeconds);
-                }
-            });
+    /**
+     * Copies the entries of the shared table into the own one, and stops using the shared table. Established entries
+     * are copied first, so that those of a SYN flood cannot displace them.
+     *
+     * @return the number of established entries that did not fit
+     */
+    int release(int nowSeconds) {
+        SharedFlows.Table table = shared;
+        if (table == null) {
+            return 0;
         }
         shared = null;
+        int[] rejected = {0};
+        table.forEach(entry -> {
+            Target backend = isEstablished(entry.phase) ? targets.get(entry.backend) : null;
+            if (backend != null
+                    && !own.putWithOverflow(entry.key, backend, entry.phase, entry.remainingSeconds, nowSeconds)) {
+                rejected[0]++;
+            }
+        });
+        table.forEach(entry -> {
+            Target backend = isEstablished(entry.phase) ? null : targets.get(entry.backend);
+            if (backend != null) {
+                own.put(entry.key, backend, entry.phase, entry.remainingSeconds, nowSeconds);
+            }
+        });
+        return rejected[0];
+    }
+
+    /** A closing connection counts too, because the server may still be sending after the client's FIN. */
+    private static boolean isEstablished(Phase phase) {
+        return phase != Phase.SYN;
     }
 }

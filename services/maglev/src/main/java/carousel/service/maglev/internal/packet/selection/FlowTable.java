@@ -2,10 +2,12 @@ package carousel.service.maglev.internal.packet.selection;
 
 import carousel.api.maglev.Affinity;
 import carousel.api.maglev.SharedFlows.Phase;
+import java.util.BitSet;
 
 /**
  * A table that maps the keys of flows or clients to backends. An entry has 16 bytes, and a bucket has four entries.
- * Entries are evicted only by age, so a flood of new flows cannot displace established ones.
+ * Entries are evicted only by age, so a flood of new flows cannot displace established ones. An entry that comes
+ * from another table may overflow into the following buckets, because the two tables fill their buckets differently.
  */
 @SuppressWarnings("EnumOrdinal") // The ordinal of a phase is stored only in memory.
 public final class FlowTable {
@@ -18,6 +20,10 @@ public final class FlowTable {
 
     private static final int WAYS = 4;
     private static final int LONGS = 2;
+    private static final int BUCKET_LONGS = WAYS * LONGS;
+
+    /** The number of consecutive buckets that can hold a key. It limits the cost of a lookup in a full table. */
+    private static final int MAX_BUCKETS_PER_KEY = 16;
 
     /** Buckets are selected by the highest bits of a key, because another plane's table may not keep the middle ones. */
     private static final int BUCKET_SHIFT = 40;
@@ -36,6 +42,9 @@ public final class FlowTable {
      * a free entry).
      */
     private final long[] entries;
+
+    /** The buckets after which a lookup continues with the next bucket. */
+    private final BitSet overflowed = new BitSet();
 
     private final int bucketMask;
     private final long keyBits;
@@ -63,7 +72,18 @@ public final class FlowTable {
     /** Returns the index of the key's entry, or {@link #NONE}. The entry may have expired. */
     int find(long key) {
         int first = bucket(key);
-        for (int at = first; at < first + WAYS * LONGS; at += LONGS) {
+        int entry = findInBucket(first, key);
+        for (int searched = 1;
+                entry == NONE && searched < MAX_BUCKETS_PER_KEY && overflowed.get(first / BUCKET_LONGS);
+                searched++) {
+            first = nextBucket(first);
+            entry = findInBucket(first, key);
+        }
+        return entry;
+    }
+
+    private int findInBucket(int first, long key) {
+        for (int at = first; at < first + BUCKET_LONGS; at += LONGS) {
             if (((entries[at] ^ key) & keyBits) == 0 && entries[at + 1] != 0) {
                 return at;
             }
@@ -87,11 +107,15 @@ public final class FlowTable {
      */
     void prefetch(long key) {
         int first = bucket(key);
-        prefetchSink ^= entries[first] ^ entries[first + WAYS * LONGS - 1];
+        prefetchSink ^= entries[first] ^ entries[first + BUCKET_LONGS - 1];
     }
 
     private int bucket(long key) {
-        return ((int) (key >>> BUCKET_SHIFT) & bucketMask) * WAYS * LONGS;
+        return ((int) (key >>> BUCKET_SHIFT) & bucketMask) * BUCKET_LONGS;
+    }
+
+    private int nextBucket(int first) {
+        return (first + BUCKET_LONGS) & (entries.length - 1);
     }
 
     long key(int entry) {
@@ -122,12 +146,25 @@ public final class FlowTable {
     boolean put(long key, Target target, Phase phase, int lifetimeSeconds, int nowSeconds) {
         int index = find(key);
         if (index == NONE) {
-            index = free(key, nowSeconds);
+            index = freeInBucket(bucket(key), nowSeconds);
         }
+        return write(index, key, target, phase, nowSeconds + lifetimeSeconds);
+    }
+
+    /** Works like {@link #put}, but also uses the following buckets. */
+    boolean putWithOverflow(long key, Target target, Phase phase, int lifetimeSeconds, int nowSeconds) {
+        int index = find(key);
+        if (index == NONE) {
+            index = freeWithOverflow(key, nowSeconds);
+        }
+        return write(index, key, target, phase, nowSeconds + lifetimeSeconds);
+    }
+
+    private boolean write(int index, long key, Target target, Phase phase, int expirySeconds) {
         if (index == NONE) {
             return false;
         }
-        long value = ((long) (nowSeconds + lifetimeSeconds) << EXPIRY_SHIFT)
+        long value = ((long) expirySeconds << EXPIRY_SHIFT)
                 | ((long) target.id << TARGET_SHIFT)
                 | ((long) target.generation << Byte.SIZE)
                 | (phase.ordinal() + 1);
@@ -142,9 +179,38 @@ public final class FlowTable {
         entries[entry + 1] = 0;
     }
 
-    private int free(long key, int nowSeconds) {
+    /** Shortens the lookups again after entries that had overflowed have been removed. */
+    void recomputeOverflow() {
+        overflowed.clear();
+        for (int at = 0; at < entries.length; at += LONGS) {
+            if (entries[at + 1] != 0) {
+                markOverflow(entries[at], at);
+            }
+        }
+    }
+
+    private void markOverflow(long key, int entry) {
+        for (int first = bucket(key); first / BUCKET_LONGS != entry / BUCKET_LONGS; first = nextBucket(first)) {
+            overflowed.set(first / BUCKET_LONGS);
+        }
+    }
+
+    /** Returns a free entry that a lookup of the key reaches from now on, or {@link #NONE}. */
+    private int freeWithOverflow(long key, int nowSeconds) {
         int first = bucket(key);
-        for (int at = first; at < first + WAYS * LONGS; at += LONGS) {
+        for (int searched = 0; searched < MAX_BUCKETS_PER_KEY; searched++) {
+            int entry = freeInBucket(first, nowSeconds);
+            if (entry != NONE) {
+                markOverflow(key, entry);
+                return entry;
+            }
+            first = nextBucket(first);
+        }
+        return NONE;
+    }
+
+    private int freeInBucket(int first, int nowSeconds) {
+        for (int at = first; at < first + BUCKET_LONGS; at += LONGS) {
             if (!isLive(at, nowSeconds)) {
                 return at;
             }
@@ -156,7 +222,7 @@ public final class FlowTable {
     FlowTable resized(int capacity, int nowSeconds) {
         FlowTable other = new FlowTable(capacity, keyBits);
         for (int at = next(NONE, nowSeconds); at != NONE; at = next(at, nowSeconds)) {
-            int index = other.free(entries[at], nowSeconds);
+            int index = other.freeWithOverflow(entries[at], nowSeconds);
             if (index != NONE) {
                 System.arraycopy(entries, at, other.entries, index, LONGS);
             }

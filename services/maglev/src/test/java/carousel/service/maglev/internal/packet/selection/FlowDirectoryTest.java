@@ -1,0 +1,124 @@
+package carousel.service.maglev.internal.packet.selection;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.maglev.Backend;
+import carousel.api.maglev.BackendId;
+import carousel.api.maglev.ConnectionHash;
+import carousel.api.maglev.ForwardingSettings;
+import carousel.api.maglev.HashKey;
+import carousel.api.maglev.SharedFlows;
+import carousel.api.maglev.SharedFlows.Phase;
+import carousel.service.maglev.internal.packet.counter.CounterRegistry;
+import carousel.service.maglev.internal.packet.selection.FlowDirectory.Lookup;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests plane changes with flows that all belong to the table's last bucket, so that overflow wraps around. */
+class FlowDirectoryTest {
+    private final TargetRegistry targets = new TargetRegistry(new CounterRegistry());
+    private final FlowDirectory directory = new FlowDirectory(targets, ConnectionHash.FLOW_BITS);
+    private Target target;
+
+    /** Another plane's table, which these tests only fill or list. */
+    private static final class OtherTable implements SharedFlows.Table {
+        private final List<SharedFlows.Entry> entries = new ArrayList<>();
+        private final int capacity;
+
+        OtherTable(int capacity) {
+            this.capacity = capacity;
+        }
+
+        @Override
+        public boolean find(long key, SharedFlows.Entry result) {
+            return false;
+        }
+
+        @Override
+        public boolean put(long key, BackendId backend, Phase phase, int remainingSeconds) {
+            SharedFlows.Entry entry = new SharedFlows.Entry();
+            entry.key = key;
+            entry.backend = backend;
+            entry.phase = phase;
+            entry.remainingSeconds = remainingSeconds;
+            return entries.size() < capacity && entries.add(entry);
+        }
+
+        @Override
+        public void forEach(Consumer<SharedFlows.Entry> action) {
+            entries.forEach(action);
+        }
+    }
+
+    @BeforeEach
+    void addBackend() {
+        TargetRegistry.Update update = targets.update(new ForwardingSettings(
+                HashKey.parse("01".repeat(16)), null, null, 6080, 1500, 1000, 1024, "test", List.of(), false));
+        target = update.get(
+                "web",
+                new Backend("first", InetAddress.getLoopbackAddress(), Backend.Encapsulation.DIRECT, Backend.State.UP));
+        update.commit();
+        update.publish();
+        directory.resize(1024, 0);
+    }
+
+    private static long key(int flow) {
+        return (-1L << 40) | ((long) flow << 25);
+    }
+
+    /** Returns the number of established flows that did not fit. The other table lists the half-open flows first. */
+    private int takeOver(int established, int halfOpen) {
+        OtherTable other = new OtherTable(established + halfOpen);
+        for (int flow = established + halfOpen - 1; flow >= 0; flow--) {
+            other.put(key(flow), target.backendId, flow < established ? Phase.OPEN : Phase.SYN, 60);
+        }
+        directory.share(other, 0);
+        return directory.release(0);
+    }
+
+    private long known(int flows, int nowSeconds) {
+        return IntStream.range(0, flows)
+                .filter(flow -> directory.find(key(flow), nowSeconds) == Lookup.FOUND)
+                .count();
+    }
+
+    @Test
+    void keepsEstablishedFlowsBeforeHalfOpenOnes() {
+        assertEquals(0, takeOver(64, 100));
+        assertEquals(64, known(64, 0));
+    }
+
+    @Test
+    void keepsHalfOpenFlowsThatFit() {
+        takeOver(2, 2);
+        assertEquals(4, known(4, 0));
+    }
+
+    @Test
+    void countsFlowsBeyondSixteenBuckets() {
+        assertEquals(6, takeOver(70, 0));
+        assertEquals(64, known(70, 0));
+    }
+
+    @Test
+    void refreshesOverflowedFlowsButLetsNoNewFlowOverflow() {
+        takeOver(10, 0);
+        assertTrue(directory.put(key(0), target, Phase.OPEN, 900, 1));
+        assertFalse(directory.put(key(10), target, Phase.OPEN, 900, 1));
+        assertEquals(1, known(11, 100));
+    }
+
+    @Test
+    void countsAndKeepsFlowsThatTheOtherPlaneRejects() {
+        takeOver(30, 0);
+        assertEquals(22, directory.share(new OtherTable(8), 0));
+        assertEquals(22, known(30, 0));
+    }
+}
