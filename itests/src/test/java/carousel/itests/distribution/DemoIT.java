@@ -68,6 +68,7 @@ class DemoIT {
     }
 
     @Test
+    @Soak
     void balancesStayEqualAfterLinkCutPartitionAndRestart() throws Exception {
         Path output = temporary.resolve("output");
         String allEqual = "savings: equal on node1, node2, node3: ";

@@ -10,8 +10,6 @@ import carousel.itests.fixture.Soak;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links over SCTP, under a kernel that has it. */
 @Alone
@@ -31,16 +29,25 @@ class SctpIT {
         assertTestsPass("class:" + SctpLinks.class.getName(), 9);
     }
 
-    /** Each test boots its own kernel, because together they would exceed the time limit of one. */
-    @ParameterizedTest
-    @ValueSource(strings = {"sealedTrafficAndACut", "theBundleIsReplacedUnderLoad"})
-    void formsARingWithADaemon(String scenario) throws Exception {
+    /** Each scenario boots its own kernel, because together they would exceed the time limit of one. */
+    private static void assertScenarioPasses(String scenario) throws Exception {
         assertTestsPass("method:" + SctpRing.class.getName() + "#" + scenario + "()", 1);
+    }
+
+    @Test
+    void formsARingWithADaemon() throws Exception {
+        assertScenarioPasses("sealedTrafficAndACut");
+    }
+
+    @Test
+    @Soak
+    void bundleIsReplacedUnderLoad() throws Exception {
+        assertScenarioPasses("theBundleIsReplacedUnderLoad");
     }
 
     @Test
     @Soak
     void formsARingWithADaemonOverIpv6() throws Exception {
-        formsARingWithADaemon("clearTrafficOverIpv6");
+        assertScenarioPasses("clearTrafficOverIpv6");
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.UnpackedNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,6 +61,7 @@ class MaglevDemoIT {
     }
 
     @Test
+    @Soak
     void keysKillAndRestartProcesses() throws Exception {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
