@@ -71,8 +71,13 @@ public final class FlowTable {
 
     /** Returns the index of the key's entry, or {@link #NONE}. The entry may have expired. */
     int find(long key) {
+        int entry = findInBucket(bucket(key), key);
+        return entry != NONE || overflowed.isEmpty() ? entry : findOverflowed(key);
+    }
+
+    private int findOverflowed(long key) {
         int first = bucket(key);
-        int entry = findInBucket(first, key);
+        int entry = NONE;
         for (int searched = 1;
                 entry == NONE && searched < MAX_BUCKETS_PER_KEY && overflowed.get(first / BUCKET_LONGS);
                 searched++) {
