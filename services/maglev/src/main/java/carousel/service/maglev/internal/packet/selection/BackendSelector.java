@@ -64,8 +64,10 @@ public final class BackendSelector {
     /** Clears the recent-flow cache for a new forwarding state, and resizes the tables. */
     public void reset(int capacity, boolean hasAffinity) {
         recent.clear();
-        connections.resize(capacity, seconds);
-        clients.resize(Math.max(FlowTable.MIN_CAPACITY, hasAffinity ? capacity / FLOWS_PER_CLIENT : 0), seconds);
+        int rejectedFlows = connections.resize(capacity, seconds);
+        int rejectedClients = clients.resize(
+                Math.max(FlowTable.MIN_CAPACITY, hasAffinity ? capacity / FLOWS_PER_CLIENT : 0), seconds);
+        warnIfRejected(rejectedFlows, hasAffinity ? rejectedClients : 0);
     }
 
     /** Sets the time for the following calls. */
@@ -86,7 +88,9 @@ public final class BackendSelector {
         tick(nowNanos);
         cacheVersion++;
         shared = flows;
-        warnIfRejected(connections.share(flows.connections(), seconds), clients.share(flows.affinities(), seconds));
+        int rejectedFlows = connections.share(flows.connections(), seconds);
+        int rejectedClients = clients.share(flows.affinities(), seconds);
+        warnIfRejected(rejectedFlows, rejectedClients);
         exchangePathMtus(nowNanos);
     }
 
@@ -94,7 +98,9 @@ public final class BackendSelector {
     public void release(SharedFlows flows, long nowNanos) {
         if (flows.equals(shared)) {
             tick(nowNanos);
-            warnIfRejected(connections.release(seconds), clients.release(seconds));
+            int rejectedFlows = connections.release(seconds);
+            int rejectedClients = clients.release(seconds);
+            warnIfRejected(rejectedFlows, rejectedClients);
             exchangePathMtus(nowNanos);
             shared = null;
         }
@@ -103,7 +109,7 @@ public final class BackendSelector {
     private static void warnIfRejected(int flows, int affinities) {
         if (flows > 0 || affinities > 0) {
             LOG.warn(
-                    "Could not copy {} flows and {} client affinities between the data planes. They can move to"
+                    "Could not copy {} flows and {} client affinities to the new flow table. They can move to"
                             + " another backend if their pool has changed. Raise maglev.connections.",
                     flows,
                     affinities);

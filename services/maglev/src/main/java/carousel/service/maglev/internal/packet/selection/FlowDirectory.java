@@ -17,6 +17,7 @@ final class FlowDirectory {
     }
 
     private final TargetRegistry targets;
+    private final long keyBits;
     private final SharedFlows.Entry sharedEntry = new SharedFlows.Entry();
     private FlowTable own;
     private SharedFlows.@Nullable Table shared;
@@ -30,6 +31,7 @@ final class FlowDirectory {
 
     FlowDirectory(TargetRegistry targets, long keyBits) {
         this.targets = targets;
+        this.keyBits = keyBits;
         own = new FlowTable(FlowTable.MIN_CAPACITY, keyBits);
     }
 
@@ -37,10 +39,15 @@ final class FlowDirectory {
         return own;
     }
 
-    void resize(int capacity, int nowSeconds) {
-        if (own.capacity() != capacity) {
-            own = own.resized(capacity, nowSeconds);
+    /** Changes the capacity of this plane's table. Returns the number of established entries that did not fit. */
+    int resize(int capacity, int nowSeconds) {
+        if (own.capacity() == capacity) {
+            return 0;
         }
+        FlowTable resized = new FlowTable(capacity, keyBits);
+        int rejected = own.copyTo(resized, nowSeconds);
+        own = resized;
+        return rejected;
     }
 
     /** Looks up a key, and sets {@link #target} and {@link #phase} if it is found. */
@@ -86,11 +93,11 @@ final class FlowDirectory {
                     || table.find(key, sharedEntry)
                     || table.put(key, backend.backendId, own.phase(at), own.remainingSeconds(at, nowSeconds))) {
                 own.remove(at);
-            } else if (isEstablished(own.phase(at))) {
+            } else if (FlowTable.isEstablished(own.phase(at))) {
                 rejected++;
             }
         }
-        own.recomputeOverflow();
+        own.recomputeOverflow(nowSeconds);
         return rejected;
     }
 
@@ -108,23 +115,18 @@ final class FlowDirectory {
         shared = null;
         int[] rejected = {0};
         table.forEach(entry -> {
-            Target backend = isEstablished(entry.phase) ? targets.get(entry.backend) : null;
+            Target backend = FlowTable.isEstablished(entry.phase) ? targets.get(entry.backend) : null;
             if (backend != null
                     && !own.putWithOverflow(entry.key, backend, entry.phase, entry.remainingSeconds, nowSeconds)) {
                 rejected[0]++;
             }
         });
         table.forEach(entry -> {
-            Target backend = isEstablished(entry.phase) ? null : targets.get(entry.backend);
+            Target backend = FlowTable.isEstablished(entry.phase) ? null : targets.get(entry.backend);
             if (backend != null) {
                 own.put(entry.key, backend, entry.phase, entry.remainingSeconds, nowSeconds);
             }
         });
         return rejected[0];
-    }
-
-    /** A closing connection counts too, because the server may still be sending after the client's FIN. */
-    private static boolean isEstablished(Phase phase) {
-        return phase != Phase.SYN;
     }
 }

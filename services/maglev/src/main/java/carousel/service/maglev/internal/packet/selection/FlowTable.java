@@ -184,13 +184,11 @@ public final class FlowTable {
         entries[entry + 1] = 0;
     }
 
-    /** Shortens the lookups again after entries that had overflowed have been removed. */
-    void recomputeOverflow() {
+    /** Shortens the lookups again after entries that had overflowed have expired or been removed. */
+    void recomputeOverflow(int nowSeconds) {
         overflowed.clear();
-        for (int at = 0; at < entries.length; at += LONGS) {
-            if (entries[at + 1] != 0) {
-                markOverflow(entries[at], at);
-            }
+        for (int at = next(NONE, nowSeconds); at != NONE; at = next(at, nowSeconds)) {
+            markOverflow(key(at), at);
         }
     }
 
@@ -223,16 +221,32 @@ public final class FlowTable {
         return NONE;
     }
 
-    /** Returns a table of another size with as many of these entries as fit. */
-    FlowTable resized(int capacity, int nowSeconds) {
-        FlowTable other = new FlowTable(capacity, keyBits);
+    /** Copies the entries to an empty table, established ones first. Returns how many of those did not fit. */
+    int copyTo(FlowTable other, int nowSeconds) {
+        int rejected = 0;
         for (int at = next(NONE, nowSeconds); at != NONE; at = next(at, nowSeconds)) {
-            int index = other.freeWithOverflow(entries[at], nowSeconds);
-            if (index != NONE) {
-                System.arraycopy(entries, at, other.entries, index, LONGS);
+            if (isEstablished(phase(at)) && !copyEntry(at, other, other.freeWithOverflow(key(at), nowSeconds))) {
+                rejected++;
             }
         }
-        return other;
+        for (int at = next(NONE, nowSeconds); at != NONE; at = next(at, nowSeconds)) {
+            if (!isEstablished(phase(at))) {
+                copyEntry(at, other, other.freeInBucket(other.bucket(key(at)), nowSeconds));
+            }
+        }
+        return rejected;
+    }
+
+    private boolean copyEntry(int entry, FlowTable other, int otherEntry) {
+        if (otherEntry != NONE) {
+            System.arraycopy(entries, entry, other.entries, otherEntry, LONGS);
+        }
+        return otherEntry != NONE;
+    }
+
+    /** A closing connection counts too, because the server may still be sending after the client's FIN. */
+    static boolean isEstablished(Phase phase) {
+        return phase != Phase.SYN;
     }
 
     /**

@@ -116,6 +116,14 @@ class FlowDirectoryTest {
     }
 
     @Test
+    void smallerTableKeepsEstablishedFlowsFirstAndCountsTheRest() {
+        assertTrue(directory.put(0, target, Phase.SYN, 60, 0)); // in the first bucket, so it is listed first
+        takeOver(10, 0);
+        assertEquals(2, directory.resize(8, 0));
+        assertEquals(8, known(10, 0));
+    }
+
+    @Test
     void countsAndKeepsFlowsThatTheOtherPlaneRejects() {
         takeOver(30, 0);
         assertEquals(22, directory.share(new OtherTable(8), 0));
