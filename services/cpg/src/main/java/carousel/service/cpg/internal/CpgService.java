@@ -7,7 +7,6 @@ import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
@@ -37,9 +36,6 @@ final class CpgService implements ClusterService {
     private static final int FUNCTIONS = 7;
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
-    /** The kernel's limit for process ids on 64-bit systems. Adding multiples of it gives ids that no process has. */
-    private static final int PROCESS_ID_STEP = 1 << 22;
-
     private final Executor results;
     private final Backlog backlog;
     private final MessageMemory memory = new MessageMemory();
@@ -52,6 +48,8 @@ final class CpgService implements ClusterService {
 
     /** The sessions that have not ended. Modified by any thread. */
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
+
+    private final ProcessIds processIds = new ProcessIds(sessions);
 
     /** Set on the event loop, read by any thread. */
     private volatile @Nullable ServiceContext context;
@@ -104,57 +102,13 @@ final class CpgService implements ClusterService {
             if (stopped != null) {
                 throw new CorosyncException(CorosyncStatus.LIBRARY, stopped.reason());
             }
-            int processId = processId(request, listener instanceof InternalGroupListener);
-            requireAbsent(request.group(), processId);
+            int processId = processIds.choose(request, listener instanceof InternalGroupListener);
+            processIds.requireAbsent(request.group(), processId);
             session = new Session(this, request, processId, listener, executor);
             sessions.add(session);
         }
         wake();
         return session;
-    }
-
-    /**
-     * Chooses a session's process id. In internal groups, some ids are reserved to identify the node's own services.
-     */
-    private int processId(JoinRequest request, boolean isService) {
-        GroupName name = request.group();
-        boolean isInternal = InternalGroup.named(name).isPresent();
-        if (isService && (!isInternal || request.processId() != 0)) {
-            throw new CorosyncException(
-                    CorosyncStatus.INVALID_PARAM,
-                    "An InternalGroupListener cannot join group " + name
-                            + ": it can join only internal groups, and must not specify a process id. Use a"
-                            + " GroupListener.");
-        }
-        int processId = request.processId() == 0 ? freeProcessId(name, isService) : request.processId();
-        if (isInternal && !isService && Participants.isServiceProcessId(processId)) {
-            throw new CorosyncException(
-                    CorosyncStatus.ACCESS,
-                    "Process id " + processId + " is reserved for the node's own services in group " + name
-                            + ". Use the real process id or another group.");
-        }
-        return processId;
-    }
-
-    private int freeProcessId(GroupName name, boolean isService) {
-        int processId = (int) ProcessHandle.current().pid() + (isService ? Participants.FIRST_SERVICE_PROCESS_ID : 0);
-        while (ownSession(name, processId) != null) {
-            processId += PROCESS_ID_STEP;
-        }
-        return processId;
-    }
-
-    /** Throws if the process is already in the group, which it can join only once (services reference 2.2). */
-    private void requireAbsent(GroupName name, int processId) {
-        Session present = ownSession(name, processId);
-        if (present != null) {
-            String process = "Process " + Integer.toUnsignedString(processId);
-            throw present.isClosed()
-                    ? new CorosyncException(
-                            CorosyncStatus.TRY_AGAIN, process + " is still leaving group " + name + "; try again.")
-                    : new CorosyncException(
-                            CorosyncStatus.EXIST, process + " is already a member of group " + name + ".");
-        }
     }
 
     /** Makes a closed session leave its group. */
@@ -485,10 +439,6 @@ final class CpgService implements ClusterService {
         return group == null ? 0 : group.changes(session);
     }
 
-    Iterable<Session> sessions() {
-        return sessions;
-    }
-
     @Override
     public void deliver(int function, int senderNodeId, ByteBuffer message) {
         String error = MemberLists.isMemberList(function, senderNodeId)
@@ -523,7 +473,7 @@ final class CpgService implements ClusterService {
         Group group = known == null ? groups.getOrCreate(CpgMessages.group(message)) : known;
         GroupName name = group.name();
         GroupMember member = new GroupMember(node, CpgMessages.processId(CpgMessages.PROCJOIN, message));
-        Session own = node == nodeId ? ownSession(name, member.processId()) : null;
+        Session own = node == nodeId ? processIds.sessionOf(name, member.processId()) : null;
         boolean ownJoined = own != null && own.state == Session.State.JOIN_SENT;
         if (own == null && node == nodeId) {
             sender.sendFirst(
@@ -543,15 +493,6 @@ final class CpgService implements ClusterService {
         wake();
     }
 
-    private @Nullable Session ownSession(GroupName name, int processId) {
-        for (Session session : sessions) {
-            if (session.processId() == processId && session.name().equals(name)) {
-                return session;
-            }
-        }
-        return null;
-    }
-
     private void processLeft(int node, ByteBuffer message) {
         Group group = groups.find(message);
         if (group == null) {
@@ -561,7 +502,7 @@ final class CpgService implements ClusterService {
         if (group.members().remove(member)) {
             group.announce(List.of(new Changed(member, CpgMessages.leaveReason(message))), List.of());
         }
-        Session own = node == nodeId ? ownSession(group.name(), member.processId()) : null;
+        Session own = node == nodeId ? processIds.sessionOf(group.name(), member.processId()) : null;
         if (own != null && own.state == Session.State.LEAVE_SENT) {
             group.removeSession(own);
             finish(own);
