@@ -35,6 +35,22 @@ public interface Connectivity {
         return false;
     }
 
+    /** Returns the software that a peer was last seen with, even if it is now silent. */
+    default PeerKind kind(int hostId) {
+        return PeerKind.UNKNOWN;
+    }
+
+    /** Sets the user of the heartbeat, and announces to the peers that this node has one. Call it at most once. */
+    default void setHeartbeatUser(HeartbeatUser user) {}
+
+    /** Returns whether a peer was last seen with a {@link HeartbeatUser}, even if it is now silent. */
+    default boolean hasHeartbeatUser(int hostId) {
+        return false;
+    }
+
+    /** Pings a peer now, on the route that its data takes. The ping replaces the next regular one. */
+    default void ping(int hostId) {}
+
     /** Returns how data is currently sent to a peer. */
     default Route route(int hostId) {
         return Route.NONE;

@@ -1,5 +1,7 @@
 package carousel.api.quorum;
 
+import carousel.api.totem.Lease;
+import carousel.api.totem.LeaseListener;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -7,14 +9,27 @@ import org.osgi.annotation.versioning.ProviderType;
  * registers this service. All methods are thread-safe and do not block.
  *
  * <p>An application that must run in only one partition registers a {@link QuorumListener} and stops working when
- * quorum is lost. This alone does not prevent split brain, because a node remains quorate until it detects the
- * partition. Protect shared resources with fencing.
+ * quorum is lost. In a ring that uses a {@link Lease}, {@link #state} is never quorate in two partitions at once. A
+ * process can still be paused between the query and its action, so protect shared resources with fencing.
  */
 @ProviderType
 public interface Quorum {
-    /** Returns the current state, or {@link QuorumState#UNDECIDED} while the node is not running. */
+    /**
+     * Returns the current state, or {@link QuorumState#UNDECIDED} while the node is not running. Each call checks the
+     * lease against the clock, so the result can show a loss of quorum before the listeners have been notified.
+     */
     QuorumState state();
 
     /** Reports the current state and every later change to a listener, until the returned handle is closed. */
     QuorumTrack track(QuorumListener listener);
+
+    /**
+     * Reports the current lease and every later change to a listener, until the returned handle is closed. The first
+     * call is made before this method returns, and the others on the node's event loop. Calls never run concurrently.
+     * While the node is not running, the listener keeps the last lease, which has then ended if it was required.
+     */
+    default QuorumTrack trackLease(LeaseListener listener) {
+        listener.leaseChanged(Lease.NOT_REQUIRED);
+        return () -> {};
+    }
 }

@@ -8,6 +8,8 @@ import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
 import carousel.api.knet.Knet;
 import carousel.api.node.NodeStatus;
+import carousel.api.totem.Lease;
+import carousel.api.totem.Votes;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +102,17 @@ public interface NodeControl {
      */
     void exit(int status);
 
-    /** Reports whether the current ring is quorate. The quorum service calls this whenever it has computed quorum. */
+    /** Reports whether the current ring has enough votes. The quorum service calls this after each count. */
     default void reportQuorum(boolean quorate) {}
+
+    /** Reports the votes to the ring. The quorum service calls this when it is attached, and when they change. */
+    default void reportVotes(Votes votes) {}
+
+    /**
+     * Returns the current lease, and the times that apply to the current ring. A service that implements {@link
+     * carousel.api.totem.LeaseListener} is notified of each change.
+     */
+    default Lease lease() {
+        return Lease.NOT_REQUIRED;
+    }
 }

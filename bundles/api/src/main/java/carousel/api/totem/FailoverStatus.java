@@ -8,12 +8,13 @@ import java.util.Map;
  *
  * @param mode how failed members of the current ring are evicted
  * @param evictionMillis how long a member must be unresponsive before it is evicted in this mode
- * @param legacyMembers the members that use Corosync's timing, which make the mode {@link Mode#MIXED}
+ * @param legacyMembers the members that cannot use fast eviction with this node, which make the mode {@link Mode#MIXED}
  * @param quarantined the nodes that are known to be quarantined, in ascending order of id
  * @param recentFaults the last 32 faults, oldest first
  * @param faultCounts the number of faults of each kind since the member was created; a missing kind means 0
  * @param tokenRetransmits the number of tokens that this member has retransmitted
  * @param recentDepartures the last 128 exits of nodes from the ring, oldest first; recorded in every mode
+ * @param times the guarantee and the times that apply to the current ring
  */
 public record FailoverStatus(
         Mode mode,
@@ -23,11 +24,34 @@ public record FailoverStatus(
         List<NodeFault> recentFaults,
         Map<NodeFault.Kind, Long> faultCounts,
         long tokenRetransmits,
-        List<Departure> recentDepartures) {
+        List<Departure> recentDepartures,
+        FailoverTimes times) {
 
     /** The status of a node that has no failure detection of its own, such as a satellite. */
     public static final FailoverStatus OFF =
             new FailoverStatus(Mode.COROSYNC, 0, List.of(), List.of(), List.of(), Map.of(), 0);
+
+    /** Creates a status whose times are {@link FailoverTimes#UNKNOWN}. */
+    public FailoverStatus(
+            Mode mode,
+            long evictionMillis,
+            List<Integer> legacyMembers,
+            List<QuarantinedNode> quarantined,
+            List<NodeFault> recentFaults,
+            Map<NodeFault.Kind, Long> faultCounts,
+            long tokenRetransmits,
+            List<Departure> recentDepartures) {
+        this(
+                mode,
+                evictionMillis,
+                legacyMembers,
+                quarantined,
+                recentFaults,
+                faultCounts,
+                tokenRetransmits,
+                recentDepartures,
+                FailoverTimes.UNKNOWN);
+    }
 
     /** Creates the status of a ring that no node has left. */
     public FailoverStatus(
@@ -45,9 +69,9 @@ public record FailoverStatus(
     public enum Mode {
         /** All members support fast eviction, so the time to evict a failed member does not grow with the ring. */
         FAST,
-        /** Some members use Corosync's timing, so all evictions wait for the token and consensus timeouts. */
+        /** Some members are daemons, older nodes or use Corosync's timing, so all evictions wait for its timeouts. */
         MIXED,
-        /** This node is configured to use Corosync's exact timing. */
+        /** This node uses Corosync's timeouts, because of its settings, its transport or the quorum rule. */
         COROSYNC
     }
 }

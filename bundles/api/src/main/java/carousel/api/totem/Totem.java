@@ -79,11 +79,11 @@ public interface Totem extends AutoCloseable {
     void gather();
 
     /**
-     * Reports that another node's process has terminated. If that node is a member, the remaining members form a new
-     * ring immediately, without waiting for the token and consensus timeouts.
+     * Starts a ring without another node, without waiting for that node to be detected as failed. The ring still forms
+     * only when that node cannot be quorate any more (totem-protocol 25). Does nothing if the node is not a member.
      *
      * <p>Corosync has no such feature but is compatible with it: its nodes see an ordinary report of a failed member. A
-     * false report costs one ring change, and the node rejoins with the next one.
+     * node that is still reachable rejoins with the next ring change.
      */
     void memberGone(int nodeId);
 
@@ -114,9 +114,19 @@ public interface Totem extends AutoCloseable {
     default void connectivityChanged() {}
 
     /**
-     * Tells this member whether its current ring is quorate, so that it does not keep nodes in quarantine that are
-     * needed for quorum. Without this call, a ring counts as quorate if it has a majority of {@link
-     * FailoverSettings#expectedVotes}.
+     * Sets the votes that the lease and failure detection use. They apply immediately, and may be set before {@link
+     * #start}. Until the first call, the votes of {@link FailoverSettings} apply, and there is no lease.
+     */
+    default void setVotes(Votes votes) {}
+
+    /** Returns the current lease and times. {@link TotemListener#leaseChanged} reports each change. */
+    default Lease lease() {
+        return Lease.NOT_REQUIRED;
+    }
+
+    /**
+     * Tells this member whether the votes of its current ring are a quorum, so that it does not keep nodes in quarantine
+     * that are needed for quorum. Without this call, a majority counts as a quorum.
      */
     default void setQuorate(boolean quorate) {}
 

@@ -36,4 +36,7 @@ public interface TotemListener {
      * stored.
      */
     void failed(Throwable cause);
+
+    /** Handles a change of {@link Totem#lease}, as {@link LeaseListener#leaseChanged} describes. */
+    default void leaseChanged(Lease lease) {}
 }
