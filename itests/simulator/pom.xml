@@ -24,6 +24,21 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Older nodes run these jars. They are resources, so that every copy of target/classes has them. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+        <executions><execution><id>older-release</id><phase>generate-resources</phase><goals><goal>run</goal></goals>
+          <configuration>
+            <target>
+              <untar src="${project.basedir}/../src/test/resources/full-15ea2374.tar.gz" compression="gzip" overwrite="false"
+                     dest="${project.build.outputDirectory}/carousel/itest/simulator">
+                <patternset includes="bundles/carousel.knet-0.3.0.jar,bundles/carousel.totem-0.3.0.jar"/>
+                <flattenmapper/>
+              </untar>
+            </target>
+          </configuration>
+        </execution></executions>
+      </plugin>
+      <plugin>
         <!-- what ./carousel runs the module's commands with -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution><id>class-path</id><phase>package</phase><goals><goal>build-classpath</goal></goals>

@@ -1,5 +1,6 @@
 package carousel.itest.simulator;
 
+import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
 import carousel.itest.simulator.check.Stream;
 import java.util.List;
@@ -27,6 +28,9 @@ interface HostedServices {
 
     /** The synchronisation is complete. */
     void synchronised();
+
+    /** Called when the ring reports a change of its lease. */
+    default void leaseChanged(Lease lease) {}
 
     /** The node died. */
     default void ended() {}

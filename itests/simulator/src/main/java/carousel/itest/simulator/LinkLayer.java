@@ -1,23 +1,56 @@
 package carousel.itest.simulator;
 
 import java.util.Set;
+import java.util.SortedMap;
 
 /**
  * The settings of a simulation whose nodes run knet below the ring.
  *
  * @param links the number of links between each two nodes; each link is a network of its own
  * @param daemons the nodes that behave like Corosync daemons: Corosync's timing, and none of Carousel's extensions
+ * @param olderNodes the nodes that run the Totem and knet bundles of release 0.3.0
+ * @param votes the votes of every node, by node id
  * @param baseTokenMillis {@code totem.token} as it is written in the file, without the coefficient
  * @param evictionMillis the silence after which a ring of Carousel nodes evicts a member
  * @param quarantineMillis {@code totem.quarantine_time}
  */
 public record LinkLayer(
-        int links, Set<Integer> daemons, long baseTokenMillis, long evictionMillis, long quarantineMillis) {
-    /** Backoff multiplies the quarantine time by at most this factor. */
-    private static final int MAX_BACKOFF = 32;
+        int links,
+        Set<Integer> daemons,
+        Set<Integer> olderNodes,
+        SortedMap<Integer, Long> votes,
+        long baseTokenMillis,
+        long evictionMillis,
+        long quarantineMillis) {
+    /** Release 0.3.0 doubles the quarantine time, up to this factor. */
+    private static final int MAX_OLDER_BACKOFF = 32;
 
     /** Returns the longest time for which a node with healthy links can stay in quarantine. */
     public long maxHoldDownMillis() {
-        return MAX_BACKOFF * quarantineMillis;
+        return olderNodes.isEmpty() ? quarantineMillis : MAX_OLDER_BACKOFF * quarantineMillis;
+    }
+
+    /** Returns whether a node runs this version with adaptive failure detection. */
+    public boolean isCurrent(int nodeId) {
+        return !daemons.contains(nodeId) && !olderNodes.contains(nodeId);
+    }
+
+    /** Returns whether the cluster has daemons or older nodes. */
+    public boolean isMixed() {
+        return !daemons.isEmpty() || !olderNodes.isEmpty();
+    }
+
+    /** Returns the sum of all votes. */
+    public long totalVotes() {
+        return votes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns whether these nodes have more than half of the votes. */
+    public boolean isMajority(Iterable<Integer> nodeIds) {
+        long sum = 0;
+        for (int nodeId : nodeIds) {
+            sum += votes.getOrDefault(nodeId, 0L);
+        }
+        return sum > totalVotes() / 2;
     }
 }

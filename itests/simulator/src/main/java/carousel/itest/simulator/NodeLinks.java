@@ -2,6 +2,7 @@ package carousel.itest.simulator;
 
 import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.Knet;
+import carousel.api.knet.KnetFactory;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkSettings;
@@ -11,6 +12,7 @@ import carousel.knet.internal.KnetComponent;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The real link layer of one incarnation of a node. It connects knet to the ring in the same way as the engine. */
@@ -33,9 +35,14 @@ final class NodeLinks implements KnetListener {
         nodeId = node.id();
         allNodeIds = simulation.nodes().stream().map(SimulatedNode::id).toList();
         transport = new SimulatedTransport(simulation.network, node);
+        KnetFactory factory = isOlder() ? OlderRelease.knet(transport) : currentKnet(transport);
+        knet = factory.open(KnetSettings.defaults(nodeId), loop, this);
+    }
+
+    private static KnetFactory currentKnet(SimulatedTransport transport) {
         KnetComponent component = new KnetComponent();
         component.bindTransport(transport, Map.of());
-        knet = component.open(KnetSettings.defaults(nodeId), loop, this);
+        return component;
     }
 
     /**
@@ -47,14 +54,11 @@ final class NodeLinks implements KnetListener {
         totem = ring;
         if (!isDaemon()) {
             knet.connectivity().configure(new ConnectivitySettings(true, layer.baseTokenMillis(), 0, 0));
-            FailoverSettings defaults = FailoverSettings.defaults(layer.baseTokenMillis(), allNodeIds);
+            Map<Integer, Integer> votes = new TreeMap<>();
+            layer.votes().forEach((id, count) -> votes.put(id, count.intValue()));
             ring.setFailover(new FailoverSettings(
-                    true,
-                    layer.baseTokenMillis(),
-                    layer.evictionMillis(),
-                    layer.quarantineMillis(),
-                    defaults.votes(),
-                    defaults.expectedVotes()));
+                    true, layer.baseTokenMillis(), layer.evictionMillis(), layer.quarantineMillis(), votes, (int)
+                            layer.totalVotes()));
         }
         for (int peer : peers()) {
             knet.addHost(peer, "node" + peer);
@@ -85,6 +89,10 @@ final class NodeLinks implements KnetListener {
         return allNodeIds.stream().filter(id -> id != nodeId).toList();
     }
 
+    private boolean isOlder() {
+        return layer.olderNodes().contains(nodeId);
+    }
+
     private boolean isDaemon() {
         return layer.daemons().contains(nodeId);
     }
@@ -102,8 +110,9 @@ final class NodeLinks implements KnetListener {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // The engine of release 0.3.0 passes this call to its ring.
     public void hostGone(int hostId) {
-        if (totem != null && !isDaemon()) {
+        if (totem != null && isOlder()) {
             totem.memberGone(hostId);
         }
     }

@@ -22,6 +22,9 @@ public final class PathFaults {
     /** Pairs of a node id and a link number. */
     private final Set<Long> unplugged = new HashSet<>();
 
+    /** Whether a rejecting firewall also drops outgoing packets, by pair of a node id and a link number. */
+    private final Map<Long, Boolean> firewalls = new HashMap<>();
+
     private final Map<Long, Double> lossRates = new HashMap<>();
     private final Map<Long, Integer> maxPacketBytes = new HashMap<>();
     private final Map<Integer, Delay> slowNodes = new HashMap<>();
@@ -49,6 +52,24 @@ public final class PathFaults {
         unplugged.add(pair(nodeId, link));
     }
 
+    /** Makes a host answer the packets that arrive on a link with "port unreachable", instead of delivering them. */
+    public void reject(int nodeId, int link, boolean dropsOutgoing) {
+        firewalls.put(pair(nodeId, link), dropsOutgoing);
+    }
+
+    /** Returns whether any host has a rejecting firewall. */
+    public boolean hasFirewall() {
+        return !firewalls.isEmpty();
+    }
+
+    boolean rejectsIncoming(int nodeId, int link) {
+        return hasFirewall() && firewalls.containsKey(pair(nodeId, link));
+    }
+
+    boolean dropsOutgoing(int nodeId, int link) {
+        return hasFirewall() && firewalls.getOrDefault(pair(nodeId, link), false);
+    }
+
     /** Silently drops the packets on a path that are longer than the limit. */
     public void limitPacketSize(int from, int to, int bytes) {
         maxPacketBytes.put(pair(from, to), bytes);
@@ -59,11 +80,12 @@ public final class PathFaults {
         slowNodes.put(nodeId, new Delay(minNanos, maxNanos));
     }
 
-    /** Removes partitions and cuts, and reconnects unplugged links. */
+    /** Removes partitions, cuts and firewalls, and reconnects unplugged links. */
     void heal() {
         sides.clear();
         cuts.clear();
         unplugged.clear();
+        firewalls.clear();
     }
 
     void clear() {
@@ -78,6 +100,7 @@ public final class PathFaults {
         return sides.size()
                         + cuts.size()
                         + unplugged.size()
+                        + firewalls.size()
                         + lossRates.size()
                         + maxPacketBytes.size()
                         + slowNodes.size()
@@ -88,7 +111,7 @@ public final class PathFaults {
     public Quality quality(int from, int to, int links) {
         boolean isCut = true;
         for (int link = 0; link < links; link++) {
-            isCut &= blocks(from, to, link, 0);
+            isCut &= blocks(from, to, link, 0) || dropsOutgoing(from, link) || rejectsIncoming(to, link);
         }
         if (isCut || lossRate(from, to) >= 1) {
             return Quality.CUT;
@@ -98,7 +121,7 @@ public final class PathFaults {
         return isSlow || isLimited || lossRate(from, to) > 0 ? Quality.IMPAIRED : Quality.HEALTHY;
     }
 
-    /** Returns whether every packet of this size is lost. */
+    /** Returns whether every packet of this size is lost between the two hosts. */
     boolean blocks(int from, int to, int link, int bytes) {
         return (!sides.isEmpty() && !sides.getOrDefault(from, 0).equals(sides.getOrDefault(to, 0)))
                 || (!cuts.isEmpty() && cuts.contains(pair(from, to)))

@@ -1,6 +1,7 @@
 package carousel.itest.simulator;
 
 import carousel.api.totem.RingId;
+import carousel.api.totem.Totem;
 import carousel.itest.simulator.check.NodeLog;
 import carousel.itest.simulator.check.Stream;
 import carousel.itest.simulator.check.Violation;
@@ -10,12 +11,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the quorum service on all nodes, and checks property V-1: at most one of two concurrent rings is quorate.
  *
  * <p>The service's messages are attached to messages that the nodes send anyway. They follow the ring's total order
- * without changing the datagrams, so a seed gives the same run with and without this check.
+ * without changing the datagrams. Runs with the link layer have a stricter check too, in {@code QuorumChecker}.
  */
 final class QuorumCheck {
     private static final int MAX_RELOAD_GAP_MILLIS = 2000;
@@ -63,11 +65,10 @@ final class QuorumCheck {
         this.counters = counters;
         this.file = file;
         this.random = random;
-        scheduleReload();
     }
 
-    VotingMember started(int nodeId, SimulatedLoop loop) {
-        return new VotingMember(nodeId, loop, counters.get(), file.current());
+    VotingMember started(int nodeId, SimulatedLoop loop, @Nullable Totem ring) {
+        return new VotingMember(nodeId, loop, counters.get(), file.current(), ring);
     }
 
     /** Returns the adapter that passes a node's ring events to its quorum service. */
@@ -100,7 +101,8 @@ final class QuorumCheck {
         }
     }
 
-    private void scheduleReload() {
+    /** Begins to change the file and to reload it at random times. */
+    void scheduleReload() {
         simulation.afterMillis(1L + random.nextInt(MAX_RELOAD_GAP_MILLIS), () -> {
             reload();
             scheduleReload();

@@ -2,11 +2,15 @@ package carousel.itest.simulator;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The loop of one incarnation of a node. It can be paused, like a process by SIGSTOP, and dies with the node. */
 final class SimulatedLoop implements EventLoop {
     private final VirtualTime time;
+    private final HostClock clock;
     private final int nodeId;
+    private final List<Timer> timers = new ArrayList<>();
     private long pausedUntilNanos;
     /** When what could not run is tried again, all of it in its order, though the pause may have become longer. */
     private long heldUntilNanos;
@@ -18,11 +22,12 @@ final class SimulatedLoop implements EventLoop {
     private boolean dead;
 
     SimulatedLoop(VirtualTime time) {
-        this(time, 0);
+        this(time, new HostClock(time), 0);
     }
 
-    SimulatedLoop(VirtualTime time, int nodeId) {
+    SimulatedLoop(VirtualTime time, HostClock clock, int nodeId) {
         this.time = time;
+        this.clock = clock;
         this.nodeId = nodeId;
     }
 
@@ -46,28 +51,27 @@ final class SimulatedLoop implements EventLoop {
         clockStepNanos += nanos;
     }
 
+    /** Reschedules the running timers after a change of the clock's rate. */
+    void driftChanged() {
+        timers.stream().filter(Timer::isRunning).forEach(Timer::queue);
+    }
+
     void kill() {
         dead = true;
     }
 
     void at(long nanos, Runnable task) {
-        time.at(nanos, new Task(task));
+        time.at(nanos, new Task(task, false));
     }
 
     /** Processes a received packet at that time, or when the backlog ends. */
     void receiveAt(long nanos, Runnable processing) {
-        at(nanos, () -> {
-            if (hasBacklog()) {
-                receiveAt(backlogUntilNanos, processing);
-            } else {
-                processing.run();
-            }
-        });
+        time.at(nanos, new Task(processing, true));
     }
 
     @Override
     public long nanoTime() {
-        return time.nowNanos() + clockStepNanos;
+        return clock.nowNanos() + clockStepNanos;
     }
 
     @Override
@@ -82,15 +86,19 @@ final class SimulatedLoop implements EventLoop {
 
     @Override
     public LoopTimer newTimer(Runnable task) {
-        return new Timer(task);
+        Timer timer = new Timer(task);
+        timers.add(timer);
+        return timer;
     }
 
     /** Runs in this loop, when it is neither paused nor dead. */
     private final class Task implements Runnable {
         private final Runnable task;
+        private final boolean isPacket;
 
-        Task(Runnable task) {
+        Task(Runnable task, boolean isPacket) {
             this.task = task;
+            this.isPacket = isPacket;
         }
 
         @Override
@@ -103,6 +111,8 @@ final class SimulatedLoop implements EventLoop {
                     heldUntilNanos = pausedUntilNanos;
                 }
                 time.at(heldUntilNanos, this);
+            } else if (isPacket && hasBacklog()) {
+                time.at(backlogUntilNanos, this);
             } else {
                 time.activeNode = nodeId;
                 task.run();
@@ -111,7 +121,10 @@ final class SimulatedLoop implements EventLoop {
         }
     }
 
-    /** Keeps at most one event for the future in the queue: a restart only moves the deadline. */
+    /**
+     * Keeps at most one event for the future in the queue: a restart only moves the deadline. Its times are those of the
+     * host's clock.
+     */
     private final class Timer implements LoopTimer {
         private final Runnable task;
         private boolean running;
@@ -126,7 +139,7 @@ final class SimulatedLoop implements EventLoop {
         @Override
         public void start(long delayNanos) {
             running = true;
-            deadlineNanos = time.nowNanos() + delayNanos;
+            deadlineNanos = clock.nowNanos() + delayNanos;
             if (queuedNanos > deadlineNanos) {
                 queue();
             }
@@ -135,7 +148,7 @@ final class SimulatedLoop implements EventLoop {
         private void queue() {
             queuedNanos = deadlineNanos;
             long mine = ++generation;
-            at(deadlineNanos, () -> fire(mine));
+            at(clock.realNanosAt(deadlineNanos), () -> fire(mine));
         }
 
         private void fire(long mine) {
@@ -146,7 +159,7 @@ final class SimulatedLoop implements EventLoop {
             if (!running) {
                 return;
             }
-            if (deadlineNanos > time.nowNanos()) {
+            if (deadlineNanos > clock.nowNanos()) {
                 queue();
                 return;
             }

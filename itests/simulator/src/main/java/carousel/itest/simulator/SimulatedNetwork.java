@@ -116,7 +116,7 @@ public final class SimulatedNetwork {
         paths.setLoss(from, to, rate);
     }
 
-    /** Removes partitions and cuts. Filters and the rates of other faults stay. */
+    /** Removes partitions, cuts and firewalls. Filters and the rates of other faults stay. */
     public void heal() {
         paths.heal();
     }
@@ -159,10 +159,12 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Sends a packet of knet. The host of a stopped node answers that the port is closed. */
+    /** Sends a packet of knet. A rejecting firewall, or the host of a stopped node, answers that the port is closed. */
     void sendPacket(SimulatedNode from, int nodeId, int link, byte[] packet) {
         SimulatedNode to = Objects.requireNonNull(nodesById.get(nodeId));
-        if (carry(from, to, link, packet) && to.reportsClosedPorts() && !isLost(nodeId, from.id(), link, ICMP)) {
+        if (carry(from, to, link, packet)
+                && to.reportsClosedPort(paths.rejectsIncoming(nodeId, link))
+                && !isLost(nodeId, from.id(), link, ICMP)) {
             long delayNanos = 2 * maxDelayNanos + 2 * paths.extraDelayNanos(nodeId, from.id(), random);
             from.refusedAt(time.nowNanos() + delayNanos, nodeId, link);
         }
@@ -171,10 +173,11 @@ public final class SimulatedNetwork {
     /** Returns whether the bytes reach the other host. */
     private boolean carry(SimulatedNode from, SimulatedNode to, int link, byte[] bytes) {
         carried++;
-        if (isLost(from.id(), to.id(), link, bytes)) {
+        boolean reachesHost = !paths.dropsOutgoing(from.id(), link) && !isLost(from.id(), to.id(), link, bytes);
+        if (!reachesHost || paths.rejectsIncoming(to.id(), link)) {
             lost++;
             traceCopy(from, to, link, bytes, time.nowNanos(), Trace.DatagramOutcome.LOST);
-            return false;
+            return reachesHost;
         }
         int times = duplication > 0 && random.nextDouble() < duplication ? 1 + copies : 1;
         duplicated += times - 1;
@@ -205,7 +208,8 @@ public final class SimulatedNetwork {
             to.deliverAt(
                     arrival, !isDamaged ? bytes : corruptsAnywhere ? damage.anywhere(bytes) : damage.detectable(bytes));
         } else if (!isDamaged) { // the UDP checksum drops a damaged packet
-            to.deliverPacketAt(arrival, from.id(), link, bytes);
+            to.deliverPacketAt(
+                    arrival, from.id(), link, usual == Trace.DatagramOutcome.DUPLICATED ? bytes.clone() : bytes);
         }
         traceCopy(from, to, link, bytes, arrival, fate);
     }

@@ -1,6 +1,8 @@
 package carousel.itest.simulator;
 
+import carousel.api.quorum.QuorumState;
 import carousel.api.totem.ConfigurationChange;
+import carousel.api.totem.Lease;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingStatus;
@@ -13,13 +15,10 @@ import carousel.itest.simulator.check.Checker;
 import carousel.itest.simulator.check.NodeLog;
 import carousel.itest.simulator.check.Stream;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedNode implements TotemListener {
     /** Bytes of a message's head; the rest is filled with a pattern. */
-    public static final int MIN_MESSAGE_BYTES = 16;
+    public static final int MIN_MESSAGE_BYTES = NumberedMessages.HEADER_BYTES;
 
     /** The engine gives the links this long to come up before it starts the ring. */
     private static final long START_DELAY_NANOS = 100_000_000;
@@ -36,20 +35,15 @@ public final class SimulatedNode implements TotemListener {
     /** Spreads the nodes' clocks over positive and negative values, because the clocks of hosts are unrelated. */
     private static final long CLOCK_SPREAD_NANOS = 1L << 55;
 
-    private static final int SERVICES = 2;
-    private static final int BARRIER_BYTES = 24;
-    private static final int PATTERN_PERIOD = 256;
-    private static final ByteBuffer PATTERN = endlessPattern();
-    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
-
     private final int id;
     private final Simulation simulation;
     private final VirtualTime time;
     private final TotemFactory factory;
     private final Checker checker;
-    private final Set<Integer> barriers = new HashSet<>();
+    private final Barriers barriers;
     private final ArrayDeque<Integer> backlog = new ArrayDeque<>();
-    private final ByteBuffer head = ByteBuffer.allocate(MIN_MESSAGE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private final NumberedMessages messages;
+    private final HostClock clock;
     private TotemSettings settings;
     private long storedSequence;
     private boolean storeLost;
@@ -57,13 +51,14 @@ public final class SimulatedNode implements TotemListener {
     private @Nullable Totem totem;
     private @Nullable NodeLinks links;
     private boolean poweredOff;
+    private boolean leaving;
+    private boolean hasMajority;
     private boolean parksToken;
     private SimulatedLoop loop;
     private NodeLog log;
     private RingId ring = RingId.NONE;
     private List<Integer> members = List.of();
     private boolean synchronised;
-    private int service;
     private int rejectedSends;
     /** Null while it does not run, or nobody counts votes. */
     private @Nullable VotingMember voting;
@@ -87,6 +82,9 @@ public final class SimulatedNode implements TotemListener {
         this.factory = factory;
         this.settings = settings;
         checker = simulation.checker;
+        messages = new NumberedMessages(checker);
+        barriers = new Barriers(this, checker, hostedServices);
+        clock = new HostClock(time);
         loop = new SimulatedLoop(time);
         log = new Checker(what -> what).started(id, false, 0, 0);
     }
@@ -112,20 +110,20 @@ public final class SimulatedNode implements TotemListener {
         synchronised = false;
         ring = RingId.NONE;
         members = List.of();
+        hasMajority = false;
         poweredOff = false;
-        loop = new SimulatedLoop(time, id);
+        leaving = false;
+        loop = new SimulatedLoop(time, clock, id);
         log = checker.started(id, storeLost, settings.maxMessages(), settings.windowSize());
         storeLost = false;
-        QuorumCheck votes = simulation.votes();
-        voting = votes == null ? null : votes.started(id, loop);
-        if (votes != null && voting != null) {
-            hostedServices.add(votes.hostedServices(voting, log));
+        LinkLayer layer = simulation.linkLayer();
+        if (layer == null) {
+            attachQuorum(null);
         }
         SimulatedSatellites satellites = simulation.satellites();
         if (satellites != null) {
             hostedServices.add(satellites.started(this, loop, log));
         }
-        LinkLayer layer = simulation.linkLayer();
         if (layer != null) {
             startWithLinks(layer);
             return;
@@ -139,12 +137,26 @@ public final class SimulatedNode implements TotemListener {
     private void startWithLinks(LinkLayer layer) {
         loop.stepClock(id % 2 == 0 ? CLOCK_SPREAD_NANOS / id : -CLOCK_SPREAD_NANOS / id);
         NodeLinks opened = new NodeLinks(simulation, this, loop, layer);
-        Totem made = factory.open(settings, loop, new NodeNetwork(simulation, this, opened.knet), new Disk(), this);
+        TotemFactory version = layer.olderNodes().contains(id) ? OlderRelease.totem() : factory;
+        Totem made = version.open(settings, loop, new NodeNetwork(simulation, this, opened.knet), new Disk(), this);
         links = opened;
         totem = made;
         made.setTokenParking(parksToken);
-        loop.execute(() -> opened.open(made, settings.tokenMillis()));
+        loop.execute(() -> {
+            opened.open(made, settings.tokenMillis());
+            attachQuorum(layer.daemons().contains(id) ? null : made);
+            votes().ifPresent(member -> hostedServices.add(new LeasedQuorum(simulation, this, member)));
+        });
         loop.at(time.nowNanos() + START_DELAY_NANOS, made::start);
+    }
+
+    /** Starts the quorum service, if the run counts votes. */
+    private void attachQuorum(@Nullable Totem leasedRing) {
+        QuorumCheck votes = simulation.votes();
+        if (votes != null) {
+            voting = votes.started(id, loop, leasedRing);
+            hostedServices.add(0, votes.hostedServices(voting, log));
+        }
     }
 
     /** Kills the node; its store stays. */
@@ -172,6 +184,7 @@ public final class SimulatedNode implements TotemListener {
         Totem member = totem;
         NodeLinks open = links;
         if (member != null && open != null) {
+            leaving = true;
             loop.execute(() -> member.leave(() -> {
                 open.knet.close();
                 crash();
@@ -179,6 +192,11 @@ public final class SimulatedNode implements TotemListener {
         } else if (member != null) {
             member.leave(this::crash);
         }
+    }
+
+    /** Returns whether a node with the link layer has begun a clean stop since its last start. */
+    public boolean isLeaving() {
+        return leaving;
     }
 
     /** Enables or disables one link to all other nodes. */
@@ -227,6 +245,17 @@ public final class SimulatedNode implements TotemListener {
         loop.stepClock(millis * 1_000_000);
     }
 
+    /** Makes the host's clock and timers run too fast by this share, or too slow if it is negative. */
+    public void setDrift(double share) {
+        clock.setDrift(share);
+        loop.driftChanged();
+    }
+
+    /** Returns the share by which the host's clock is too fast. */
+    public double drift() {
+        return clock.drift();
+    }
+
     /** Forgets the ring sequence, as if the file were deleted. */
     public void loseStore() {
         storedSequence = 0;
@@ -271,6 +300,11 @@ public final class SimulatedNode implements TotemListener {
         return members;
     }
 
+    /** Returns whether the ring that the node installed last has a majority of the votes. */
+    public boolean hasMajority() {
+        return hasMajority;
+    }
+
     /** Whether its synchronisation is complete. */
     public boolean isSynchronised() {
         return synchronised;
@@ -278,7 +312,14 @@ public final class SimulatedNode implements TotemListener {
 
     /** Whether it runs, counts votes, and may go on. */
     public boolean isQuorate() {
-        return voting != null && voting.isQuorate();
+        return quorumState().quorate();
+    }
+
+    /** Queries the node's quorum service, even while the node is paused. */
+    public QuorumState quorumState() {
+        return voting == null
+                ? QuorumState.UNDECIDED
+                : voting.counter().quorum().state();
     }
 
     /** Its votes, if it counts any. */
@@ -340,8 +381,8 @@ public final class SimulatedNode implements TotemListener {
         }
     }
 
-    boolean reportsClosedPorts() {
-        return totem == null && !poweredOff;
+    boolean reportsClosedPort(boolean isRejected) {
+        return (isRejected || totem == null) && !poweredOff;
     }
 
     void deliverAt(long nanos, byte[] datagram) {
@@ -359,10 +400,7 @@ public final class SimulatedNode implements TotemListener {
         while (synchronised && totem != null && !backlog.isEmpty()) {
             int bytes = backlog.element();
             int number = checker.nextNumber(log, Stream.APPLICATION);
-            head.clear();
-            head.putInt(0, id).putInt(4, log.incarnation).putInt(8, number).putInt(12, bytes);
-            ByteBuffer rest = bytes == MIN_MESSAGE_BYTES ? EMPTY : pattern(id, number, bytes - MIN_MESSAGE_BYTES);
-            if (!totem.multicast(MessageGroup.EXECUTIVE, head, rest)) {
+            if (!messages.send(totem, log, number, bytes)) {
                 rejectedSends++;
                 return;
             }
@@ -373,90 +411,29 @@ public final class SimulatedNode implements TotemListener {
         }
     }
 
-    /** What follows the head of a message: a piece of the endless pattern that begins elsewhere for each message. */
-    private static ByteBuffer pattern(int node, int number, int bytes) {
-        return PATTERN.slice((number * 7 + node) & (PATTERN_PERIOD - 1), bytes);
-    }
-
-    private static ByteBuffer endlessPattern() {
-        ByteBuffer pattern = ByteBuffer.allocate(Totem.MAX_MESSAGE_BYTES + PATTERN_PERIOD);
-        for (int i = 0; i < pattern.capacity(); i++) {
-            pattern.put(i, (byte) (i * 31));
-        }
-        return pattern.asReadOnlyBuffer();
-    }
-
-    private void sendBarrier() {
-        int number = checker.nextNumber(log, Stream.SYNCHRONISATION);
-        ByteBuffer barrier = ByteBuffer.allocate(BARRIER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        barrier.putInt(ring.representative()).putLong(ring.sequence());
-        barrier.putInt(service).putInt(log.incarnation).putInt(number).flip();
-        if (totem().multicast(MessageGroup.SYNC, barrier, EMPTY)) {
-            checker.accepted(log, Stream.SYNCHRONISATION, BARRIER_BYTES);
-            if (service == 0) {
-                hostedServices.forEach(services -> services.sent(Stream.SYNCHRONISATION, number));
-            }
-        }
-    }
-
-    private void notifyServices(Stream stream, int sender, int incarnation, int number) {
-        hostedServices.forEach(services -> services.delivered(stream, sender, incarnation, number));
-    }
-
     @Override
     public void delivered(MessageGroup group, int senderNodeId, ByteBuffer message) {
         if (group == MessageGroup.SYNC) {
             barrierDelivered(senderNodeId, message);
             return;
         }
-        int at = message.position();
-        int length = message.remaining();
-        if (length < MIN_MESSAGE_BYTES || message.getInt(at) != senderNodeId || message.getInt(at + 12) != length) {
-            checker.damaged(log, "a message of " + length + " bytes from " + senderNodeId + " with a wrong header");
+        if (!messages.verify(log, senderNodeId, message)) {
             return;
         }
-        int incarnation = message.getInt(at + 4);
-        int number = message.getInt(at + 8);
-        if (length > MIN_MESSAGE_BYTES) {
-            int bytes = length - MIN_MESSAGE_BYTES;
-            int changed = message.slice(at + MIN_MESSAGE_BYTES, bytes).mismatch(pattern(senderNodeId, number, bytes));
-            if (changed >= 0) {
-                checker.damaged(
-                        log, "message " + number + " of " + senderNodeId + " with byte " + changed + " changed");
-            }
-        }
-        simulation.delivered(id, senderNodeId);
+        int incarnation = NumberedMessages.incarnation(message);
+        int number = NumberedMessages.number(message);
+        simulation.delivered(this, senderNodeId);
         checker.delivered(log, Stream.APPLICATION, senderNodeId, incarnation, number);
-        notifyServices(Stream.APPLICATION, senderNodeId, incarnation, number);
+        hostedServices.forEach(services -> services.delivered(Stream.APPLICATION, senderNodeId, incarnation, number));
         if (senderNodeId == id && incarnation == log.incarnation) {
             undelivered--;
         }
     }
 
     private void barrierDelivered(int sender, ByteBuffer message) {
-        int at = message.position();
-        if (message.remaining() != BARRIER_BYTES) {
-            checker.damaged(log, "a barrier of " + message.remaining() + " bytes");
-            return;
-        }
-        RingId of = new RingId(message.getInt(at), message.getLong(at + 4));
-        int ofService = message.getInt(at + 12);
-        checker.delivered(log, Stream.SYNCHRONISATION, sender, message.getInt(at + 16), message.getInt(at + 20));
-        checker.barrier(log, sender, of, ofService);
-        notifyServices(Stream.SYNCHRONISATION, sender, message.getInt(at + 16), message.getInt(at + 20));
-        if (!of.equals(ring) || ofService != service || !barriers.add(sender) || barriers.size() < members.size()) {
-            return;
-        }
-        if (service == 0) {
-            hostedServices.forEach(HostedServices::activate);
-        }
-        if (service < SERVICES - 1) {
-            service++;
-            barriers.clear();
-            totem().wantTokenSteps(true);
-        } else if (synchronises) {
+        if (barriers.delivered(sender, message) && synchronises) {
             synchronised = true;
-            checker.synchronised(log, SERVICES);
+            checker.synchronised(log, Barriers.SERVICES);
             simulation.noted(id, "synchronised");
             totem().synchronised();
             hostedServices.forEach(HostedServices::synchronised);
@@ -472,9 +449,9 @@ public final class SimulatedNode implements TotemListener {
         if (change.kind() == ConfigurationChange.Kind.REGULAR) {
             ring = change.ring();
             members = List.copyOf(change.members());
+            hasMajority = simulation.isMajority(members);
             synchronised = false;
-            service = 0;
-            barriers.clear();
+            barriers.restart();
             hostedServices.forEach(services -> services.ringFormed(transitional, members, ring));
             totem().wantTokenSteps(true);
         } else {
@@ -489,9 +466,14 @@ public final class SimulatedNode implements TotemListener {
     }
 
     @Override
+    public void leaseChanged(Lease lease) {
+        hostedServices.forEach(services -> services.leaseChanged(lease));
+    }
+
+    @Override
     public void tokenSent() {
         totem().wantTokenSteps(false);
-        sendBarrier();
+        barriers.send();
     }
 
     @Override

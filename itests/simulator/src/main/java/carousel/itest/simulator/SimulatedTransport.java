@@ -40,13 +40,12 @@ final class SimulatedTransport implements TransportProvider {
         }
     }
 
-    /** Passes a packet from the network to knet. */
+    /** Passes a packet from the network to knet, which may modify it. */
     void arrived(int from, int link, byte[] packet) {
         Endpoint endpoint = endpoints[link];
         Path path = endpoint == null ? null : endpoint.paths.get(from);
         if (endpoint != null && path != null) {
-            // The receiver may modify the packet, and the network shares the array between duplicates.
-            endpoint.listener.received(ByteBuffer.wrap(packet.clone()), path.remote);
+            endpoint.listener.received(ByteBuffer.wrap(packet), path.remote);
         }
     }
 

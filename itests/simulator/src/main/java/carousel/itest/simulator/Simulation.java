@@ -1,6 +1,7 @@
 package carousel.itest.simulator;
 
 import carousel.api.loop.EventLoop;
+import carousel.api.quorum.QuorumState;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.RingState;
 import carousel.api.totem.TotemFactory;
@@ -59,9 +60,16 @@ public final class Simulation {
         network = new SimulatedNetwork(time, new Random(seed ^ 0x5DEECE66DL));
     }
 
-    /** Makes the nodes that start from now on run knet below the ring. */
-    public void useLinkLayer(LinkLayer layer) {
+    /** Makes the nodes that start from now on run knet below the ring, and these quorum services with fixed votes. */
+    public void useLinkLayer(LinkLayer layer, Supplier<VoteCounter> counters) {
         linkLayer = layer;
+        VoteFile file = new VoteFile(() -> VoteFile.votes(layer.votes(), null, false, false));
+        votes = new QuorumCheck(this, counters, file, new Random(seed ^ VOTES));
+    }
+
+    /** Returns whether these nodes have more than half of the votes. Without the link layer, each node counts once. */
+    public boolean isMajority(Collection<Integer> nodeIds) {
+        return linkLayer == null ? nodeIds.size() > nodes.size() / 2 : linkLayer.isMajority(nodeIds);
     }
 
     @Nullable
@@ -87,12 +95,14 @@ public final class Simulation {
     /** Makes nodes that start from now on run the quorum service with this configuration, and checks V-1. */
     public void countVotes(VoteFile file) {
         votes = new QuorumCheck(this, VoteCounter::real, file, new Random(seed ^ VOTES));
+        votes.scheduleReload();
     }
 
     /** Makes nodes that start from now on run these quorum services with random configurations, and checks V-1. */
     public void countVotes(Supplier<VoteCounter> counters) {
         VoteFile file = VoteFile.random(nodes.keySet(), new Random(seed ^ VOTE_FILE));
         votes = new QuorumCheck(this, counters, file, new Random(seed ^ VOTES));
+        votes.scheduleReload();
     }
 
     @Nullable
@@ -172,13 +182,19 @@ public final class Simulation {
         }
     }
 
-    void delivered(int node, int senderNodeId) {
+    void quorumReported(SimulatedNode node, QuorumState state) {
+        for (int i = 0; i < runObservers.size(); i++) {
+            runObservers.get(i).quorumReported(node, state);
+        }
+    }
+
+    void delivered(SimulatedNode node, int senderNodeId) {
         Trace observer = trace;
         if (observer != null) {
-            observer.delivered(node, senderNodeId);
+            observer.delivered(node.id(), senderNodeId);
         }
         for (int i = 0; i < runObservers.size(); i++) {
-            runObservers.get(i).delivered(node(node), senderNodeId);
+            runObservers.get(i).delivered(node, senderNodeId);
         }
     }
 
@@ -323,6 +339,7 @@ public final class Simulation {
                 text.append(' ')
                         .append(node.status())
                         .append(node.isSynchronised() ? " synchronised" : " not synchronised")
+                        .append(node.isQuorate() ? " quorate" : "")
                         .append(" backlog ")
                         .append(node.backlog());
             } else {

@@ -11,9 +11,11 @@ import carousel.api.loop.EventLoop;
 import carousel.api.service.ClusterService;
 import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
+import carousel.api.totem.Lease;
+import carousel.api.totem.LeaseListener;
 import carousel.api.totem.RingId;
+import carousel.api.totem.Totem;
 import carousel.api.totem.TotemSettings;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the quorum services of one incarnation of a node. */
 final class VotingMember implements ServiceContext {
@@ -31,16 +34,7 @@ final class VotingMember implements ServiceContext {
     private final EventLoop loop;
     private final VoteCounter counter;
     private final List<ClusterService> services;
-    private final NodeControl control = (NodeControl) Proxy.newProxyInstance(
-            NodeControl.class.getClassLoader(), new Class<?>[] {NodeControl.class}, (proxy, method, arguments) -> {
-                if (method.getName().equals("configuration")) {
-                    return configuration();
-                }
-                if (method.getName().equals("reportQuorum")) {
-                    return null; // the ring counts one vote per node, while these votes are random
-                }
-                throw new UnsupportedOperationException(method.getName());
-            });
+    private final NodeControl control;
     private ClusterConfiguration configuration;
     private boolean sawOtherConfiguration;
     private boolean synchronised;
@@ -53,12 +47,18 @@ final class VotingMember implements ServiceContext {
     /** The number of messages with effects that this node has delivered since the ring formed. */
     int received;
 
-    VotingMember(int nodeId, EventLoop loop, VoteCounter counter, QuorumConfiguration file) {
+    /**
+     * Attaches the services.
+     *
+     * @param ring the ring that uses the votes and provides the lease, or null
+     */
+    VotingMember(int nodeId, EventLoop loop, VoteCounter counter, QuorumConfiguration file, @Nullable Totem ring) {
         this.nodeId = nodeId;
         this.loop = loop;
         this.counter = counter;
         services = counter.services();
         configuration = configuration(nodeId, file);
+        control = RingControl.of(this::configuration, ring);
         services.forEach(service -> service.attach(this));
     }
 
@@ -90,8 +90,16 @@ final class VotingMember implements ServiceContext {
         return !sawOtherConfiguration && file.equals(configuration.quorum());
     }
 
-    boolean isQuorate() {
-        return counter.quorum().state().quorate();
+    VoteCounter counter() {
+        return counter;
+    }
+
+    void leaseChanged(Lease lease) {
+        for (ClusterService service : services) {
+            if (service instanceof LeaseListener listener) {
+                listener.leaseChanged(lease);
+            }
+        }
     }
 
     /** Reloads the configuration. */

@@ -16,4 +16,12 @@ record Outcome(
     double simulatedSeconds() {
         return experiment.simulation().nowNanos() / 1e9;
     }
+
+    /** Returns the first line of the violation, which begins with the property, or with the class of an exception. */
+    String summary() {
+        String message = violation instanceof AssertionError
+                ? String.valueOf(violation.getMessage())
+                : String.valueOf(violation);
+        return message.lines().findFirst().orElse("");
+    }
 }

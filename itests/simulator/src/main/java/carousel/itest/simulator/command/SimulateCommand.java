@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -50,6 +51,8 @@ import picocli.CommandLine.Spec;
             "  faults mixed                     adds random faults",
             "  links 2                          runs knet below the ring, with that many links",
             "  daemons 1 2                      these nodes behave like Corosync daemons; needs links",
+            "  older 3                          these nodes run release 0.3.0; needs links",
+            "  votes 1=3 2=0                    the votes of the nodes that do not have 1; needs links",
             "  probe 2 64                       measures stalls and latency with messages of 64 bytes from node 2",
             "  at 5 crash 3                     runs an action at that second; at 5..8 picks a random time",
             "  every 2..5 between 10..40 ACTION repeats an action",
@@ -57,7 +60,8 @@ import picocli.CommandLine.Spec;
             "clock NODE +1000 ms, send NODE BYTES, partition 1 2 | 3, cut 1 > 3, heal, loss 5%% [from 1] [to 2],",
             "duplicate 10%% x2, reorder 30%% 50 ms, delay ..., corrupt 1%% [anywhere], mend, tell WORDS,",
             "poweroff NODE, separate 1 2 | 4 5, slow NODE 1500..3000 ms, blackhole BYTES [from 1] [to 2],",
-            "unplug|disable|enable NODE link 0, when NODE gather|commit|recovery|operational ACTION.",
+            "unplug|disable|enable NODE link 0, when NODE gather|commit|recovery|operational ACTION,",
+            "reject NODE [link 0] [drop-outgoing], drift NODE -1%%.",
             "See docs/simulator.md for details."
         },
         mixinStandardHelpOptions = true,
@@ -390,7 +394,7 @@ public final class SimulateCommand implements Callable<Integer> {
         List<ChartRow> rows = recorder.rows();
         String title = "seed " + outcome.seed() + ", to "
                 + String.format(Locale.ROOT, "%.3f s", outcome.simulatedSeconds())
-                + (outcome.violation() == null ? "" : ": " + firstLine(outcome.violation()));
+                + (outcome.violation() == null ? "" : ": " + outcome.summary());
         write(file, "diagram", SequenceChart.draw(title, SequenceChart.lanes(all, rows, MAX_LANES), rows));
     }
 
@@ -402,20 +406,22 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    private static String firstLine(Throwable violation) {
-        String message = String.valueOf(violation.getMessage());
-        int end = message.indexOf('\n');
-        return end < 0 ? message : message.substring(0, end);
-    }
-
     private int runSwarm(long firstSeed, int count) throws InterruptedException {
         long begin = System.nanoTime();
         SwarmRun swarm = new SwarmRun(
-                each -> run(experiment(plan(each), each), each), firstSeed, count, System.err, interactive);
+                each -> run(experiment(plan(each), each), each),
+                firstSeed,
+                count,
+                spec.commandLine().getErr(),
+                interactive);
         List<Outcome> violations = swarm.run(Runtime.getRuntime().availableProcessors());
         double wallSeconds = (System.nanoTime() - begin) / 1e9;
         violations.forEach(this::printViolation);
         PrintWriter out = spec.commandLine().getOut();
+        swarm.failedSeeds()
+                .forEach((property, failed) -> out.println(
+                        property + ": " + failed.stream().map(String::valueOf).collect(Collectors.joining(" "))));
+        int failures = swarm.failedSeeds().values().stream().mapToInt(Set::size).sum();
         out.printf(
                 Locale.ROOT,
                 "%,d seeds from %d, %,.0f s simulated in %.1f s (%.0f simulated seconds per second), %,d membership changes: %s%n",
@@ -425,7 +431,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 wallSeconds,
                 swarm.simulatedSeconds() / wallSeconds,
                 swarm.viewChanges(),
-                violations.isEmpty() ? "every property held" : violations.size() + " or more seeds VIOLATE a property");
+                violations.isEmpty() ? "every property held" : failures + " seeds VIOLATE a property");
         out.flush();
         return violations.isEmpty() ? 0 : VIOLATED;
     }

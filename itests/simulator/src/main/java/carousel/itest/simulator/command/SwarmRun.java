@@ -1,32 +1,40 @@
 package carousel.itest.simulator.command;
 
-import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Runs many seeds on several threads. */
+/** Runs many seeds on several threads, and prints a line for each failing seed as soon as it has ended. */
 final class SwarmRun {
-    /** Violations beyond this number are counted but not reported. */
+    /** Violations beyond this number are listed, but not reported in full. */
     private static final int MAX_REPORTED = 10;
 
+    private static final Pattern PROPERTY = Pattern.compile("\\b[A-Z]-\\d+\\b");
     private static final long PROGRESS_NANOS = 500_000_000;
 
     private final LongFunction<Outcome> runner;
-    private final PrintStream progress;
+    private final PrintWriter progress;
     private final boolean interactive;
     private final long first;
     private final int seeds;
     private final AtomicLong next;
     private final List<Outcome> violations = new ArrayList<>();
+    private final SortedMap<String, SortedSet<Long>> failedSeeds = new TreeMap<>();
     private double simulatedSeconds;
     private long viewChanges;
     private int done;
     private long progressNanos = System.nanoTime();
 
-    SwarmRun(LongFunction<Outcome> runner, long first, int seeds, PrintStream progress, boolean interactive) {
+    SwarmRun(LongFunction<Outcome> runner, long first, int seeds, PrintWriter progress, boolean interactive) {
         this.interactive = interactive;
         this.runner = runner;
         this.first = first;
@@ -35,7 +43,7 @@ final class SwarmRun {
         next = new AtomicLong(first);
     }
 
-    /** Runs them all and returns the violations, by seed. */
+    /** Runs them all and returns the first violations, by seed. */
     List<Outcome> run(int threads) throws InterruptedException {
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
@@ -48,6 +56,7 @@ final class SwarmRun {
         }
         if (interactive) {
             progress.print("\r\033[K");
+            progress.flush();
         }
         if (done < seeds) {
             throw new IllegalStateException(
@@ -55,6 +64,11 @@ final class SwarmRun {
         }
         violations.sort((a, b) -> Long.compare(a.seed(), b.seed()));
         return violations;
+    }
+
+    /** Returns all failing seeds, by the property that they violate. */
+    SortedMap<String, SortedSet<Long>> failedSeeds() {
+        return failedSeeds;
     }
 
     double simulatedSeconds() {
@@ -75,13 +89,26 @@ final class SwarmRun {
         done++;
         simulatedSeconds += outcome.simulatedSeconds();
         viewChanges += outcome.experiment().simulation().checker.viewChanges();
-        if (outcome.violation() != null && violations.size() < MAX_REPORTED) {
-            violations.add(outcome);
+        if (outcome.violation() != null) {
+            failed(outcome);
         }
         long now = System.nanoTime();
         if (interactive && now - progressNanos > PROGRESS_NANOS) {
             progressNanos = now;
             progress.printf(Locale.ROOT, "\r\033[K%,d of %,d seeds, %,.0f s simulated", done, seeds, simulatedSeconds);
+        }
+        progress.flush();
+    }
+
+    private void failed(Outcome outcome) {
+        String summary = outcome.summary();
+        progress.println((interactive ? "\r\033[K" : "") + "seed " + outcome.seed() + ": " + summary);
+        Matcher property = PROPERTY.matcher(summary);
+        failedSeeds
+                .computeIfAbsent(property.find() ? property.group() : "other", name -> new TreeSet<>())
+                .add(outcome.seed());
+        if (violations.size() < MAX_REPORTED) {
+            violations.add(outcome);
         }
     }
 }

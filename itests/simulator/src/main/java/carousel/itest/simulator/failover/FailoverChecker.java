@@ -1,5 +1,6 @@
 package carousel.itest.simulator.failover;
 
+import carousel.api.quorum.QuorumState;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
@@ -13,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Checks the safety rules of failure detection (W-1 to W-4) and the bound on stalls (W-5). Each node has one vote. */
+/** Checks the properties of failure detection that concern rings and deliveries: W-1 to W-5, W-7 and W-9. */
 public final class FailoverChecker implements RunObserver {
     private static final long TICK_MILLIS = 20;
 
@@ -24,6 +25,8 @@ public final class FailoverChecker implements RunObserver {
     private final LinkLayer layer;
     private final TotemSettings settings;
     private final FaultHistory history;
+    private final QuorumChecker quorum;
+    private final boolean hasDominantNode;
     private final List<Straggler> stragglers = new ArrayList<>();
     private RingId majorityRing = RingId.NONE;
     private List<Integer> majority = List.of();
@@ -34,6 +37,8 @@ public final class FailoverChecker implements RunObserver {
         this.layer = layer;
         this.settings = settings;
         history = new FaultHistory(simulation, layer, settings);
+        quorum = new QuorumChecker(simulation, layer, history, maxRecoveryMillis());
+        hasDominantNode = layer.votes().keySet().stream().anyMatch(id -> layer.isMajority(List.of(id)));
     }
 
     /** Begins to check a simulation whose nodes have all been added. */
@@ -50,15 +55,21 @@ public final class FailoverChecker implements RunObserver {
 
     @Override
     public void delivered(SimulatedNode node, int senderNodeId) {
-        if (isMajority(node.members())) {
+        if (node.hasMajority()) {
             progressMillis = simulation.nowMillis();
         }
+        history.delivered(node, senderNodeId);
+    }
+
+    @Override
+    public void quorumReported(SimulatedNode node, QuorumState state) {
+        quorum.reported(node, state);
     }
 
     @Override
     public void installed(SimulatedNode node, ConfigurationChange ring) {
         history.update();
-        if (!isMajority(ring.members())) {
+        if (!layer.isMajority(ring.members())) {
             checkBlame(node, "lost its majority in", ring);
         } else if (!ring.ring().equals(majorityRing)) {
             for (SimulatedNode other : simulation.nodes()) {
@@ -76,20 +87,27 @@ public final class FailoverChecker implements RunObserver {
             checkBlame(node, "was evicted by", ring);
             checkCorosyncSchedule(node, ring);
         }
-        if (!isMixed() && isMajority(node.members())) {
+        if (!layer.isMixed() && node.hasMajority()) {
             stragglers.add(new Straggler(node, node.ring(), ring, simulation.nowMillis()));
         }
     }
 
-    /** Checks W-1. Corosync's membership protocol can drop healthy nodes after network faults, so mixed rings can too. */
+    /** Checks W-1, and W-7 for the membership. */
     private void checkBlame(SimulatedNode node, String event, ConfigurationChange ring) {
-        if ((isMixed() && (history.hadNetworkFault() || history.hadStartOrStop()))
-                || !history.blameless().contains(node)) {
+        if (history.canAffectHealthyNodes()) {
             return;
         }
-        String reason =
-                history.pauseMillis(node) > 0 ? "none of its pauses reached the token timeout" : "it had no fault";
-        throw violation("W-1: node %d %s ring %s of %s, but %s", node.id(), event, ring.ring(), ring.members(), reason);
+        if (history.blameless().contains(node)) {
+            String reason =
+                    history.pauseMillis(node) > 0 ? "none of its pauses reached the token timeout" : "it had no fault";
+            throw violation(
+                    "W-1: node %d %s ring %s of %s, but %s", node.id(), event, ring.ring(), ring.members(), reason);
+        }
+        if (history.hadOnlyInterruptions(node)) {
+            throw violation(
+                    "W-7: node %d %s ring %s of %s, but none of its interruptions reached the token timeout",
+                    node.id(), event, ring.ring(), ring.members());
+        }
     }
 
     /** Checks W-3. A node that starts or stops makes even daemons gather before the token timeout. */
@@ -99,8 +117,15 @@ public final class FailoverChecker implements RunObserver {
                 || !history.isIsolated(node, ring.members())) {
             return;
         }
+        // Release 0.3.0 takes a rejected packet for an exit, and only a node of this version delays that eviction.
+        if (history.hadFirewall()
+                && ring.members().stream().anyMatch(layer.olderNodes()::contains)
+                && ring.members().stream().noneMatch(layer::isCurrent)) {
+            return;
+        }
         // The token timer may have started one hold time before the fault.
-        long earliestMillis = settings.tokenMillis() + settings.consensusMillis() - settings.tokenRetransmitMillis();
+        long earliestMillis = history.onFastestClockMillis(
+                settings.tokenMillis() + settings.consensusMillis() - settings.tokenRetransmitMillis());
         long millis = simulation.nowMillis() - history.firstFaultMillis();
         if (millis < earliestMillis) {
             throw violation(
@@ -117,6 +142,8 @@ public final class FailoverChecker implements RunObserver {
                 || !history.isIsolated(straggler.node(), straggler.newRing().members()));
         stragglers.forEach(this::checkSkew);
         checkProgress();
+        checkReturn();
+        quorum.tick();
     }
 
     /** Checks W-2. */
@@ -141,38 +168,52 @@ public final class FailoverChecker implements RunObserver {
         long stallMillis = simulation.nowMillis() - Math.max(progressMillis, history.lastChangeMillis());
         long maxStallMillis = 2 * layer.evictionMillis();
         if (stallMillis > maxStallMillis
-                && !isMixed()
+                && !layer.isMixed()
                 && !history.healthyThroughout().isEmpty()) {
             throw violation(
                     "W-5: nodes %s are a healthy majority, but no majority has delivered a message for %d ms",
                     ids(history.healthyThroughout()), maxStallMillis);
         }
-        // The links come up within one token timeout. Two attempts to form a ring may then fail.
-        long maxRecoveryMillis = settings.tokenMillis() + 2 * (settings.tokenMillis() + settings.consensusMillis());
-        if (stallMillis > maxRecoveryMillis && !(isMixed() && history.hasNetworkFault())) {
+        if (stallMillis > maxRecoveryMillis() && !(layer.isMixed() && history.hasNetworkFault())) {
             throw violation(
                     "W-4: nodes %s have been a healthy majority for %d ms, but no majority delivers messages",
-                    ids(healthy), maxRecoveryMillis);
+                    ids(healthy), maxRecoveryMillis());
+        }
+    }
+
+    /** The links come up within one token timeout. Two attempts to form a ring may then fail. */
+    private long maxRecoveryMillis() {
+        return settings.tokenMillis() + 2 * (settings.tokenMillis() + settings.consensusMillis());
+    }
+
+    /** Checks W-9. A node with a majority of its own stays quorate in an outage, and may then quarantine the others. */
+    private void checkReturn() {
+        long maxMillis = settings.tokenMillis() + 2 * layer.evictionMillis();
+        if (history.hadOnlyTotalOutages()
+                && !history.hasNetworkFault()
+                && !layer.isMixed()
+                && !hasDominantNode
+                && simulation.nowMillis() - history.lastChangeMillis() > maxMillis
+                && !simulation.isOneView()) {
+            throw violation("W-9: the nodes are not in one ring %d ms after an outage of the whole network", maxMillis);
         }
     }
 
     /** Returns whether some of these nodes have a working majority ring, and none of them waits for a message there. */
     private boolean isIdle(List<SimulatedNode> healthy) {
-        List<SimulatedNode> members =
-                healthy.stream().filter(node -> isMajority(node.members())).toList();
-        return !members.isEmpty()
-                && members.stream()
-                        .allMatch(node -> node.isSynchronised()
-                                && node.backlog() + node.undelivered() == 0
-                                && node.status().state() == RingState.OPERATIONAL);
-    }
-
-    private boolean isMixed() {
-        return !layer.daemons().isEmpty();
-    }
-
-    private boolean isMajority(List<Integer> members) {
-        return members.size() > simulation.nodes().size() / 2;
+        boolean hasRing = false;
+        for (SimulatedNode node : healthy) {
+            if (node.hasMajority() && (!node.isSynchronised() || node.backlog() + node.undelivered() > 0)) {
+                return false;
+            }
+            hasRing |= node.hasMajority();
+        }
+        for (SimulatedNode node : healthy) {
+            if (node.hasMajority() && node.status().state() != RingState.OPERATIONAL) {
+                return false;
+            }
+        }
+        return hasRing;
     }
 
     private static List<Integer> ids(List<SimulatedNode> nodes) {

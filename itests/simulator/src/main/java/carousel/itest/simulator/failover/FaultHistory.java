@@ -8,7 +8,10 @@ import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Records the faults that were really injected, independently of what the nodes believe. A fault has effects after its
@@ -28,7 +31,10 @@ final class FaultHistory {
 
     private final Simulation simulation;
     private final List<SimulatedNode> nodes;
+    private final Map<Integer, Integer> indexes = new HashMap<>();
+    private final long[] votes;
     private final int links;
+    private final boolean isMixed;
     private final long toleratedPauseMillis;
     private final long linkUpMillis;
     private final double toleratedLoss;
@@ -37,24 +43,31 @@ final class FaultHistory {
     private final BitSet stopped = new BitSet();
 
     /** Faults of the network, and stopped nodes. */
-    private FaultGraph current;
+    private final FaultGraph recorded;
 
-    private FaultGraph recorded;
+    /** The nodes that have started or stopped since the cluster was last calm. */
+    private final FaultGraph restarts;
+
+    private final Interruptions interruptions;
     private final long[] totalPauseMillis;
     private final BitSet longPauses = new BitSet();
     private boolean hadNetworkFault;
+    private boolean hadFirewall;
+    private boolean hadPartialFault;
     private boolean hadStartOrStop = true;
+    private double fastestClockRate = 1;
     private long firstFaultMillis;
     private long lastChangeMillis;
     private long calmSinceMillis = NEVER;
     private boolean isOutdated = true;
 
-    private BitSet healthyNow = new BitSet();
-    private BitSet healthyThroughout = new BitSet();
+    private List<SimulatedNode> healthyNow = List.of();
+    private List<SimulatedNode> healthyThroughout = List.of();
 
     FaultHistory(Simulation simulation, LinkLayer layer, TotemSettings settings) {
         this.simulation = simulation;
         links = layer.links();
+        isMixed = layer.isMixed();
         // With explicit timeouts, Corosync's timers can evict first. They start at the last token, before the pause.
         toleratedPauseMillis =
                 Math.max(layer.baseTokenMillis(), layer.evictionMillis() - settings.tokenRetransmitMillis());
@@ -65,10 +78,15 @@ final class FaultHistory {
         Arrays.fill(pausedSinceMillis, NEVER);
         totalPauseMillis = new long[nodes.size()];
         incarnations = new int[nodes.size()];
-        current = new FaultGraph(nodes.size());
-        recorded = new FaultGraph(nodes.size());
+        votes = nodes.stream()
+                .mapToLong(node -> layer.votes().getOrDefault(node.id(), 0L))
+                .toArray();
+        recorded = new FaultGraph(votes);
+        restarts = new FaultGraph(votes);
+        interruptions = new Interruptions(votes);
         for (int node = 0; node < nodes.size(); node++) {
-            recorded.addNode(node);
+            indexes.put(nodes.get(node).id(), node);
+            restarts.addNode(node);
         }
     }
 
@@ -77,35 +95,54 @@ final class FaultHistory {
         isOutdated = true;
         firstFaultMillis = Math.min(firstFaultMillis, simulation.nowMillis());
         updateNodes();
+        for (SimulatedNode node : nodes) {
+            fastestClockRate = Math.max(fastestClockRate, 1 + node.drift());
+        }
+    }
+
+    /** Notes that a node has delivered a message. */
+    void delivered(SimulatedNode node, int senderNodeId) {
+        if (node.hasMajority() && !isOutdated) {
+            interruptions.delivered(index(node.id()), index(senderNodeId));
+        }
     }
 
     /** Brings the record up to date. Call it frequently, and before each query. */
     void update() {
         long now = simulation.nowMillis();
         updateNodes();
+        updateInterruptions();
         if (isOutdated) {
             lastChangeMillis = now;
             calmSinceMillis = NEVER;
             evaluate();
+            updateInterruptions();
+        }
+        if (firstFaultMillis == NEVER) {
+            return;
         }
         if (hasNetworkFault() || isAnyPaused() || !simulation.isOneView()) {
             calmSinceMillis = NEVER;
         } else if (calmSinceMillis == NEVER) {
             calmSinceMillis = now;
-        } else if (firstFaultMillis != NEVER
-                && now - calmSinceMillis >= CALM_MILLIS + (hadNetworkFault ? linkUpMillis : 0)) {
+        } else if (now - calmSinceMillis >= CALM_MILLIS + (hadNetworkFault ? linkUpMillis : 0)) {
             forget();
         }
+    }
+
+    private void updateInterruptions() {
+        interruptions.update(simulation.nowMillis(), toleratedPauseMillis - RESUME_MILLIS, toleratedPauseMillis);
     }
 
     private void updateNodes() {
         long now = simulation.nowMillis();
         for (int i = 0; i < nodes.size(); i++) {
             SimulatedNode node = nodes.get(i);
-            if (node.isRunning() == stopped.get(i) || node.log().incarnation != incarnations[i]) {
-                stopped.set(i, !node.isRunning());
+            boolean isStopped = !node.isRunning() || node.isLeaving();
+            if (isStopped != stopped.get(i) || node.log().incarnation != incarnations[i]) {
+                stopped.set(i, isStopped);
                 incarnations[i] = node.log().incarnation;
-                recorded.addNode(i);
+                restarts.addNode(i);
                 hadStartOrStop = true;
                 isOutdated = true;
             }
@@ -125,44 +162,60 @@ final class FaultHistory {
     private void evaluate() {
         isOutdated = false;
         hadNetworkFault |= hasNetworkFault();
-        current = new FaultGraph(nodes.size());
-        stopped.stream().forEach(current::addNode);
+        hadFirewall |= simulation.network.paths.hasFirewall();
+        FaultGraph now = new FaultGraph(votes);
+        FaultGraph cutsAndPauses = new FaultGraph(votes);
+        stopped.stream().forEach(now::addNode);
+        int cuts = 0;
         for (int first = 0; first < nodes.size(); first++) {
             for (int second = 0; second < first; second++) {
-                if (quality(nodes.get(first), nodes.get(second)) != Quality.HEALTHY) {
-                    current.addPath(first, second);
+                Quality quality = quality(nodes.get(first), nodes.get(second));
+                if (quality == Quality.CUT) {
+                    cutsAndPauses.addPath(first, second);
+                    cuts++;
+                } else if (quality == Quality.IMPAIRED) {
+                    now.addPath(first, second);
                 }
             }
         }
-        recorded.addAll(current);
-        FaultGraph now = copy(current);
-        FaultGraph throughout = copy(recorded);
+        hadPartialFault |= isAnyPaused() || (hasNetworkFault() && 2 * cuts < nodes.size() * (nodes.size() - 1));
+        FaultGraph lasting = now.copy();
+        lasting.addAll(restarts);
+        recorded.addAll(lasting);
+        recorded.addAll(cutsAndPauses);
         for (int node = 0; node < nodes.size(); node++) {
             if (pausedSinceMillis[node] != NEVER) {
-                now.addNode(node);
-            }
-            if (pauseMillis(node) > 0) {
-                throughout.addNode(node);
+                cutsAndPauses.addNode(node);
             }
         }
-        healthyNow = now.healthyMajority();
-        healthyThroughout = throughout.healthyMajority();
+        interruptions.changed(cutsAndPauses, lasting, simulation.nowMillis());
+        now.addAll(cutsAndPauses);
+        healthyNow = select(now.healthyMajority());
+        healthyThroughout = select(recordedWithPauses().healthyMajority());
+    }
+
+    private FaultGraph recordedWithPauses() {
+        FaultGraph graph = recorded.copy();
+        for (int node = 0; node < nodes.size(); node++) {
+            if (pauseMillis(node) > 0) {
+                graph.addNode(node);
+            }
+        }
+        return graph;
     }
 
     private void forget() {
-        recorded = new FaultGraph(nodes.size());
+        recorded.clear();
+        restarts.clear();
+        interruptions.forget();
         Arrays.fill(totalPauseMillis, 0);
         longPauses.clear();
         hadNetworkFault = false;
+        hadFirewall = false;
+        hadPartialFault = false;
         hadStartOrStop = false;
         firstFaultMillis = NEVER;
         evaluate();
-    }
-
-    private FaultGraph copy(FaultGraph graph) {
-        FaultGraph copy = new FaultGraph(nodes.size());
-        copy.addAll(graph);
-        return copy;
     }
 
     /** Returns the quality of the worse direction between two nodes. */
@@ -179,28 +232,54 @@ final class FaultHistory {
     }
 
     private boolean isAnyPaused() {
-        return nodes.stream().anyMatch(node -> node.isRunning() && node.isPaused());
+        for (int i = 0; i < nodes.size(); i++) {
+            if (pausedSinceMillis[i] != NEVER && nodes.get(i).isRunning()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns a majority that is healthy at the moment, or an empty list. */
     List<SimulatedNode> healthyNow() {
-        return select(healthyNow);
+        return healthyNow;
     }
 
     /** Returns a majority that has been healthy since the cluster was last calm, or an empty list. */
     List<SimulatedNode> healthyThroughout() {
-        return select(healthyThroughout);
+        return healthyThroughout;
     }
 
     /** Returns the nodes on which no recorded fault can be blamed. Pauses below the token timeout are not faults. */
     List<SimulatedNode> blameless() {
-        FaultGraph graph = copy(recorded);
+        FaultGraph graph = recorded.copy();
         for (int node = 0; node < nodes.size(); node++) {
-            if (longPauses.get(node) || simulation.nowMillis() - toleratedPauseMillis >= pausedSinceMillis[node]) {
+            if (longPauses.get(node)
+                    || simulation.nowMillis() - onFastestClockMillis(toleratedPauseMillis) >= pausedSinceMillis[node]) {
                 graph.addNode(node);
             }
         }
         return select(graph.blameless());
+    }
+
+    /** Returns whether no recorded fault or pause can be blamed on a node. */
+    boolean isFaultless(SimulatedNode node) {
+        return recordedWithPauses().blameless().get(index(node.id()));
+    }
+
+    /** Returns whether nothing but short interruptions and pauses can be blamed on a node. */
+    boolean hadOnlyInterruptions(SimulatedNode node) {
+        return interruptions.blameless().get(index(node.id()));
+    }
+
+    /** Returns whether all faults since the cluster was last calm were outages of the whole network. */
+    boolean hadOnlyTotalOutages() {
+        return hadNetworkFault && !hadPartialFault && !hadStartOrStop;
+    }
+
+    /** Returns the real time in which the fastest clock of the run has advanced by this time. */
+    long onFastestClockMillis(long millis) {
+        return (long) (millis / fastestClockRate);
     }
 
     /** Returns whether a node can exchange packets with none of these nodes, not even through a third one. */
@@ -213,7 +292,7 @@ final class FaultHistory {
 
     /** Returns how long a node has been paused since the cluster was last calm. */
     long pauseMillis(SimulatedNode node) {
-        return pauseMillis(nodes.indexOf(node));
+        return pauseMillis(index(node.id()));
     }
 
     private long pauseMillis(int node) {
@@ -221,8 +300,16 @@ final class FaultHistory {
         return totalPauseMillis[node] + (since == NEVER ? 0 : Math.max(1, simulation.nowMillis() - since));
     }
 
-    boolean hadNetworkFault() {
-        return hadNetworkFault;
+    /**
+     * Returns whether a fault can cost healthy nodes their membership. In a mixed ring, Corosync's membership protocol
+     * can drop them after anything but a pause.
+     */
+    boolean canAffectHealthyNodes() {
+        return isMixed && (hadNetworkFault || hadStartOrStop);
+    }
+
+    boolean hadFirewall() {
+        return hadFirewall;
     }
 
     boolean hadStartOrStop() {
@@ -239,7 +326,11 @@ final class FaultHistory {
         return lastChangeMillis;
     }
 
-    private List<SimulatedNode> select(BitSet indexes) {
-        return indexes.stream().mapToObj(nodes::get).toList();
+    private int index(int nodeId) {
+        return Objects.requireNonNull(indexes.get(nodeId));
+    }
+
+    private List<SimulatedNode> select(BitSet selected) {
+        return selected.stream().mapToObj(nodes::get).toList();
     }
 }

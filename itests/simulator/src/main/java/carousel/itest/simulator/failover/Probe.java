@@ -118,7 +118,7 @@ public final class Probe implements RunObserver {
         Long sent = at == node && senderNodeId == node.id() ? sentNanos.poll() : null;
         if (sent != null && isMeasuring()) {
             latencyNanos.add(simulation.nowNanos() - sent);
-            if (node.members().size() > simulation.nodes().size() / 2) {
+            if (node.hasMajority()) {
                 endGap();
             }
         }

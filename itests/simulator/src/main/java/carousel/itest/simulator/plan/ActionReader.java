@@ -12,6 +12,7 @@ final class ActionReader {
     private static final long MAX_MILLIS = 1_000_000_000;
     private static final int MAX_MESSAGE_BYTES = 1_000_000;
     private static final int MAX_COPIES = 100;
+    private static final int MAX_DRIFT_PERCENT = 90;
 
     private ActionReader() {}
 
@@ -39,6 +40,8 @@ final class ActionReader {
                         end(words, "from"),
                         end(words, "to"));
             case "unplug", "disable", "enable" -> changeLink(verb, words);
+            case "reject" -> reject(words);
+            case "drift" -> new PathActions.Drift(words.node(), words.percent(-MAX_DRIFT_PERCENT, MAX_DRIFT_PERCENT));
             case "when" -> new PathActions.When(words.node(), state(words), read(words));
             case "cut" -> cut(words);
             case "heal" -> new Action.Heal();
@@ -115,6 +118,13 @@ final class ActionReader {
         return new PathActions.ChangeLink(
                 PathActions.ChangeLink.Change.valueOf(verb.toUpperCase(Locale.ROOT)), node, (int)
                         words.integer("the link", 0, Knet.MAX_LINKS - 1));
+    }
+
+    private static Action reject(LineScanner words) throws PlanFormatException {
+        int node = words.node();
+        long link =
+                words.takeIf("link") ? words.integer("the link", 0, Knet.MAX_LINKS - 1) : PathActions.Reject.ALL_LINKS;
+        return new PathActions.Reject(node, (int) link, words.takeIf("drop-outgoing"));
     }
 
     private static RingState state(LineScanner words) throws PlanFormatException {

@@ -67,13 +67,12 @@ public final class Experiment {
         plan.nodes().forEach(simulation::add);
         parking = new ParkingDriver(simulation, plan, seed);
         plan.delay().apply(simulation);
-        if (plan.mixedFaults()) {
-            simulation.countVotes(counters);
-        }
         LinkLayer layer = plan.linkLayer();
         if (layer != null) {
-            simulation.useLinkLayer(layer);
+            simulation.useLinkLayer(layer, counters);
             FailoverChecker.attach(simulation, layer, plan.nodes().get(0));
+        } else if (plan.mixedFaults()) {
+            simulation.countVotes(counters);
         }
         Probe.Settings probeSettings = plan.probe();
         if (probeSettings != null) {
@@ -211,6 +210,9 @@ public final class Experiment {
 
     /** Checks that the ring stays stable under load and while the clocks step (E-24). */
     private void checkStability() {
+        if (plan.linkLayer() != null && !simulation.nodes().stream().allMatch(SimulatedNode::isQuorate)) {
+            throw new Violation(simulation.describe("W-8: all nodes are in one ring, but not all are quorate"));
+        }
         simulation.checker.stable(true);
         traffic = true;
         for (SimulatedNode node : simulation.nodes()) {

@@ -32,6 +32,18 @@ public enum FaultShape {
     PAUSE(3000, RingChanges.NONE),
     STUTTER(3000, RingChanges.NONE),
     LONG_PAUSE(4500, RingChanges.ANY),
+    PAUSE_CUT(4500, RingChanges.ONE),
+    REJECT(4500, RingChanges.ONE),
+    REJECT_IN(4500, RingChanges.ONE),
+    REJECT_LINK(2000, RingChanges.NONE),
+    REJECT_LAST(4500, RingChanges.ONE),
+    DRIFT(4500, RingChanges.ONE),
+    // The second fault has a timeout of its own here too.
+    MERGE_CUT(7500, RingChanges.ANY),
+    RESTART_CUT(7500, RingChanges.ANY),
+    BLINK(3000, RingChanges.NONE),
+    // No ring delivers during an outage, so the only requirement is that all nodes return (property W-9).
+    SWITCH(0, RingChanges.ALL_RETURN),
     // The ring is as slow as its nodes, so the only requirement is that no node is evicted (property W-1).
     BUSY_NODE(0, RingChanges.NO_EVICTION),
     BUSY_MOST(0, RingChanges.NO_EVICTION),
@@ -48,6 +60,7 @@ public enum FaultShape {
         NONE,
         ONE,
         NO_EVICTION,
+        ALL_RETURN,
         ANY
     }
 
@@ -73,7 +86,12 @@ public enum FaultShape {
     }
 
     boolean needsTwoLinks() {
-        return this == UNPLUG || this == DISABLE;
+        return this == UNPLUG || this == DISABLE || this == REJECT_LINK || this == REJECT_LAST;
+    }
+
+    /** Returns whether the fault consists of several outages, and therefore needs more time in a random scenario. */
+    boolean hasSeveralOutages() {
+        return this == BLINK || this == SWITCH || this == MERGE_CUT;
     }
 
     boolean needsLargeMessages() {
@@ -92,7 +110,7 @@ public enum FaultShape {
         return switch (ringChanges) {
             case NONE -> isFast && result.ringChanges() == 0;
             case ONE -> isFast && result.ringChanges() == 1;
-            case NO_EVICTION -> true; // An eviction would have ended the run with a violation.
+            case NO_EVICTION, ALL_RETURN -> true; // A miss would have ended the run with a violation.
             case ANY -> isFast;
         };
     }
@@ -104,6 +122,7 @@ public enum FaultShape {
             case NONE -> time + ", no change";
             case ONE -> time + ", 1 change";
             case NO_EVICTION -> "no eviction";
+            case ALL_RETURN -> "all nodes return";
             case ANY -> time + ", 20 %";
         };
     }

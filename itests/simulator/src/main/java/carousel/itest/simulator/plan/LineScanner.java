@@ -91,11 +91,16 @@ final class LineScanner {
 
     /** For instance {@code 5%}. */
     double share() throws PlanFormatException {
+        return percent(0, 100) / 100;
+    }
+
+    /** Reads a percentage, such as {@code -0.5%}, and returns its number. */
+    double percent(double min, double max) throws PlanFormatException {
         String word = word("a percentage");
         if (!word.endsWith("%")) {
             throw new PlanFormatException("\"" + word + "\" is not a percentage such as 5%");
         }
-        return number("a percentage", word.substring(0, word.length() - 1), 0, 100) / 100;
+        return number("a percentage", word.substring(0, word.length() - 1), min, max);
     }
 
     /** One number, or two with {@code ..} between them. */

@@ -1,5 +1,6 @@
 package carousel.itest.simulator.plan;
 
+import carousel.api.knet.Knet;
 import carousel.api.totem.RingState;
 import carousel.itest.simulator.Simulation;
 import java.util.List;
@@ -131,6 +132,53 @@ final class PathActions {
         @Override
         public String toString() {
             return change.name().toLowerCase(Locale.ROOT) + " " + ActionText.name(node) + " link " + link;
+        }
+    }
+
+    /**
+     * Answers a node's incoming packets with "port unreachable".
+     *
+     * @param link a link number, or {@link #ALL_LINKS}
+     */
+    record Reject(int node, int link, boolean dropsOutgoing) implements Action {
+        static final int ALL_LINKS = -1;
+
+        @Override
+        public List<Integer> nodes() {
+            return List.of(node);
+        }
+
+        @Override
+        public void apply(Simulation simulation) {
+            for (int each = 0; each < Knet.MAX_LINKS; each++) {
+                if (link == ALL_LINKS || link == each) {
+                    simulation.network.paths.reject(node, each, dropsOutgoing);
+                }
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "reject " + ActionText.name(node) + (link == ALL_LINKS ? "" : " link " + link)
+                    + (dropsOutgoing ? " drop-outgoing" : "");
+        }
+    }
+
+    /** Makes the clock and the timers of a node's host run too fast, or too slow if the percentage is negative. */
+    record Drift(int node, double percent) implements Action {
+        @Override
+        public List<Integer> nodes() {
+            return List.of(node);
+        }
+
+        @Override
+        public void apply(Simulation simulation) {
+            simulation.node(node).setDrift(percent / 100);
+        }
+
+        @Override
+        public String toString() {
+            return "drift " + ActionText.name(node) + (percent < 0 ? " " : " +") + percent + "%";
         }
     }
 

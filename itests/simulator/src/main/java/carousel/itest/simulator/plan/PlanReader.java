@@ -3,12 +3,16 @@ package carousel.itest.simulator.plan;
 import carousel.api.knet.Knet;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.DelayShape;
+import carousel.itest.simulator.LinkLayer;
 import carousel.itest.simulator.failover.Probe;
 import carousel.totem.internal.SequenceStart;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +25,7 @@ public final class PlanReader {
     private static final double MAX_SECONDS = 1e6;
     private static final int MAX_MESSAGE_BYTES = 1_000_000;
     private static final int MAX_KNET_NODE_ID = 65_535;
+    private static final int MAX_VOTES = 1000;
     private static final long MILLIS = 1000;
 
     private final ScenarioSettings settings = new ScenarioSettings();
@@ -34,6 +39,8 @@ public final class PlanReader {
     private boolean mixedFaults;
     private int links;
     private final Set<Integer> daemons = new TreeSet<>();
+    private final Set<Integer> olderNodes = new TreeSet<>();
+    private final SortedMap<Integer, Long> votes = new TreeMap<>();
     private Probe.@Nullable Settings probe;
 
     private PlanReader() {}
@@ -72,11 +79,9 @@ public final class PlanReader {
             case "seconds" -> seconds = words.range("the duration", 0.001, MAX_SECONDS)[1];
             case "minutes" -> seconds = 60 * words.range("the duration", 0.001, MAX_SECONDS)[1];
             case "links" -> links = (int) words.integer("the number of links", 1, Knet.MAX_LINKS);
-            case "daemons" -> {
-                do {
-                    daemons.add(words.node());
-                } while (words.hasMore());
-            }
+            case "daemons" -> readNodes(words, daemons);
+            case "older" -> readNodes(words, olderNodes);
+            case "votes" -> votes(words);
             case "probe" ->
                 probe = new Probe.Settings(
                         words.node(), (int) words.integer("the length of messages", 1, MAX_MESSAGE_BYTES));
@@ -95,6 +100,24 @@ public final class PlanReader {
             default -> throw new PlanFormatException("unknown keyword \"" + first + "\"");
         }
         words.end();
+    }
+
+    private static void readNodes(LineScanner words, Set<Integer> into) throws PlanFormatException {
+        do {
+            into.add(words.node());
+        } while (words.hasMore());
+    }
+
+    private void votes(LineScanner words) throws PlanFormatException {
+        do {
+            String pair = words.word("a node and its votes");
+            if (!pair.matches("[^=]+=\\d+")) {
+                throw new PlanFormatException("\"" + pair + "\" is not a node with its votes, such as 1=3");
+            }
+            String[] parts = pair.split("=", 2);
+            votes.put(LineScanner.nodeId(parts[0]), (long)
+                    LineScanner.number("the number of votes", parts[1], 0, MAX_VOTES));
+        } while (words.hasMore());
     }
 
     private void nodes(LineScanner words) throws PlanFormatException {
@@ -152,11 +175,10 @@ public final class PlanReader {
             checkNodes(step.action().toString(), step.action().nodes());
             checkLinks(step.action());
         }
-        checkNodes("daemons", daemons);
+        checkLinkLayerLine("daemons", daemons);
+        checkLinkLayerLine("older", olderNodes);
+        checkLinkLayerLine("votes", votes.keySet());
         checkNodes("probe", probe == null ? List.of() : List.of(probe.nodeId()));
-        if (links == 0 && !daemons.isEmpty()) {
-            throw new PlanFormatException("\"daemons\" needs the link layer; add \"links 1\"");
-        }
         if (links > 0 && nodes.stream().anyMatch(id -> id < 0 || id > MAX_KNET_NODE_ID)) {
             throw new PlanFormatException("with the link layer, node ids must be from 1 to " + MAX_KNET_NODE_ID);
         }
@@ -173,9 +195,28 @@ public final class PlanReader {
                 steps,
                 mixedFaults,
                 SequenceStart.ZERO,
-                links == 0 ? null : settings.linkLayer(links, daemons, nodes.size()),
+                links == 0 ? null : linkLayer(),
                 probe,
                 settings.parking());
+    }
+
+    private LinkLayer linkLayer() throws PlanFormatException {
+        if (!Collections.disjoint(daemons, olderNodes)) {
+            throw new PlanFormatException("a node cannot be in both \"daemons\" and \"older\"");
+        }
+        nodes.forEach(id -> votes.putIfAbsent(id, 1L));
+        LinkLayer layer = settings.linkLayer(links, daemons, olderNodes, votes);
+        if (layer.totalVotes() == 0) {
+            throw new PlanFormatException("at least one node must have a vote");
+        }
+        return layer;
+    }
+
+    private void checkLinkLayerLine(String keyword, Collection<Integer> named) throws PlanFormatException {
+        checkNodes(keyword, named);
+        if (links == 0 && !named.isEmpty()) {
+            throw new PlanFormatException("\"" + keyword + "\" needs the link layer; add \"links 1\"");
+        }
     }
 
     private void checkLinks(Action action) throws PlanFormatException {
@@ -183,6 +224,9 @@ public final class PlanReader {
             checkLinks(when.action());
         } else if (action instanceof PathActions.ChangeLink change && change.link() >= links) {
             throw new PlanFormatException("\"" + action + "\" needs \"links " + (change.link() + 1) + "\" or more");
+        } else if (action instanceof PathActions.Reject reject && Math.max(0, reject.link()) >= links) {
+            throw new PlanFormatException(
+                    "\"" + action + "\" needs \"links " + Math.max(1, reject.link() + 1) + "\" or more");
         } else if (links > 0 && (action instanceof Action.Clock || action instanceof Action.Gone)) {
             throw new PlanFormatException("\"" + action + "\" cannot be used with the link layer");
         }

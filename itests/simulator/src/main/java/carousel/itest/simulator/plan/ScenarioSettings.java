@@ -4,6 +4,7 @@ import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.LinkLayer;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Settings of the nodes by their names in corosync.conf. What is not set follows from the token time-out as in Corosync. */
@@ -68,12 +69,14 @@ final class ScenarioSettings {
         values.put("send_join", millis);
     }
 
-    LinkLayer linkLayer(int links, Set<Integer> daemons, int nodeCount) {
+    LinkLayer linkLayer(int links, Set<Integer> daemons, Set<Integer> olderNodes, SortedMap<Integer, Long> votes) {
         long token = get("token", DEFAULT_TOKEN_MILLIS);
-        long silence = values.containsKey("token_coefficient") ? effectiveTokenMillis(nodeCount, true) : token;
+        long silence = values.containsKey("token_coefficient") ? effectiveTokenMillis(votes.size(), true) : token;
         return new LinkLayer(
                 links,
                 daemons,
+                olderNodes,
+                votes,
                 token,
                 silence + get("consensus", 0),
                 get("quarantine_time", DEFAULT_QUARANTINE_MILLIS));

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Writes scenarios for the link layer from {@link FaultShape}s. The scenario text can be saved, edited and run. */
@@ -22,6 +23,11 @@ public final class ShapeWriter {
 
     /** The pauses of an overloaded node are at least this much shorter than the token timeout, so that W-1 applies. */
     private static final long MARGIN_MILLIS = 350;
+
+    /** The lease is safe while each clock is within this many hundredths of a percent of real time. */
+    private static final int MAX_DRIFT = 100;
+
+    private static final int MAX_VOTES = 3;
 
     private final List<String> lines = new ArrayList<>();
     private final Random random;
@@ -55,7 +61,8 @@ public final class ShapeWriter {
      * Writes a scenario with a random cluster and random faults, some of which overlap.
      *
      * @param nodeCount the size of the cluster, at least 3, or 0 for a random size
-     * @param daemons the nodes that behave like daemons; if it is empty, one scenario in four has random ones
+     * @param daemons the nodes that behave like daemons; if it is empty, one scenario in three has random daemons,
+     *     older nodes or both
      */
     public static List<String> random(long seed, int nodeCount, Collection<Integer> daemons, long durationMillis) {
         ShapeWriter writer = new ShapeWriter(seed, nodeCount, true);
@@ -65,17 +72,27 @@ public final class ShapeWriter {
 
     private void randomScenario(Collection<Integer> givenDaemons, long durationMillis) {
         int links = random.nextInt(4) == 0 ? 2 : 1;
-        List<Integer> someNodes = shuffledNodes().subList(0, 1 + random.nextInt(nodeCount - 1));
-        boolean isMixed = random.nextInt(4) == 0;
-        cluster(links, givenDaemons.isEmpty() && isMixed ? someNodes : givenDaemons, durationMillis);
+        cluster(links, givenDaemons, durationMillis);
+        if (givenDaemons.isEmpty() && random.nextInt(3) == 0) {
+            otherSoftware();
+        }
+        if (random.nextInt(4) == 0) {
+            weightedVotes();
+        }
+        if (random.nextBoolean()) {
+            allNodes().forEach(node -> drift(0, node, randomDrift()));
+        }
         tokenMillis = random.nextInt(3) == 0 ? 1000 : STANDARD_TOKEN_MILLIS;
         lines.add("set token " + tokenMillis);
         if (random.nextInt(4) == 0) {
             lines.add("set quarantine_time 60000");
         }
-        if (random.nextInt(8) == 0) {
-            lines.add(
-                    oneOf("set token_coefficient 0", "set token_coefficient 300", "set consensus " + 2 * tokenMillis));
+        if (random.nextInt(5) == 0) {
+            lines.add(oneOf(
+                    "set token_coefficient 0",
+                    "set token_coefficient 300",
+                    "set consensus " + 2 * tokenMillis,
+                    "set consensus " + 6 * tokenMillis / 5));
         }
         lines.add(oneOf("traffic none", "traffic 0.1/s", "traffic 2/s", "traffic 2/s 16..4000"));
         lines.add(oneOf("delay uniform 0.5..1 ms", "delay exponential 0.5..4 ms", "delay normal 2..8 ms"));
@@ -85,8 +102,10 @@ public final class ShapeWriter {
         List<FaultShape> shapes = new ArrayList<>(List.of(FaultShape.values()));
         shapes.removeIf(shape -> !shape.fits(nodeCount) || (shape.needsTwoLinks() && links < 2));
         for (long from = FIRST_FAULT_MILLIS + random.nextInt(3000); from < durationMillis; ) {
-            long to = Math.min(durationMillis, from + 500 + random.nextLong(10 * tokenMillis));
-            fault(shapes.get(random.nextInt(shapes.size())), from, to);
+            FaultShape shape = shapes.get(random.nextInt(shapes.size()));
+            long maxMillis = (shape.hasSeveralOutages() ? 20 : 10) * tokenMillis;
+            long to = Math.min(durationMillis, from + 500 + random.nextLong(maxMillis));
+            fault(shape, from, to);
             if (random.nextInt(3) == 0) {
                 fault(shapes.get(random.nextInt(shapes.size())), from + random.nextLong(to - from), to);
             }
@@ -95,6 +114,44 @@ public final class ShapeWriter {
             from = to + (random.nextInt(3) == 0 ? 1 + random.nextInt(10_000) : 30_000 + random.nextInt(15_000));
         }
         lines.add("set token_parking " + oneOf("yes", "yes", "mixed", "no"));
+    }
+
+    /** Replaces some nodes, but not all, by daemons, by older nodes or by both. */
+    private void otherSoftware() {
+        List<Integer> others = shuffledNodes().subList(0, 1 + random.nextInt(nodeCount - 1));
+        int daemons = switch (random.nextInt(5)) {
+            case 0, 1 -> others.size();
+            case 2, 3 -> 0;
+            default -> others.size() / 2;
+        };
+        if (daemons > 0) {
+            lines.add("daemons " + ActionText.names(others.subList(0, daemons)));
+        }
+        if (daemons < others.size()) {
+            lines.add("older " + ActionText.names(others.subList(daemons, others.size())));
+        }
+    }
+
+    private void weightedVotes() {
+        int voter = 1 + random.nextInt(nodeCount); // The cluster needs at least one vote.
+        StringBuilder line = new StringBuilder("votes");
+        for (int node : allNodes()) {
+            line.append(' ').append(node).append('=').append(random.nextInt(node == voter ? 1 : 0, MAX_VOTES + 1));
+        }
+        lines.add(line.toString());
+    }
+
+    /** Returns one of the two extremes in two cases out of three. */
+    private int randomDrift() {
+        return switch (random.nextInt(3)) {
+            case 0 -> -MAX_DRIFT;
+            case 1 -> MAX_DRIFT;
+            default -> random.nextInt(-MAX_DRIFT, MAX_DRIFT + 1);
+        };
+    }
+
+    private void drift(long millis, int node, int hundredthsOfPercent) {
+        at(millis, new PathActions.Drift(node, hundredthsOfPercent / 100.0).toString());
     }
 
     private void cluster(int links, Collection<Integer> daemons, long durationMillis) {
@@ -147,6 +204,33 @@ public final class ShapeWriter {
             case PAUSE -> at(from, "pause " + victim + " " + vary(2500, tokenMillis / 4, tokenMillis) + " ms");
             case STUTTER -> stutter(varies ? nodes : List.of(victim), from, to);
             case LONG_PAUSE -> at(from, "pause " + victim + " " + vary(10_000, tokenMillis, 4 * tokenMillis) + " ms");
+            case PAUSE_CUT -> {
+                int paused = varies && random.nextInt(3) == 0 ? first : victim;
+                long millis = vary(10_000, tokenMillis / 4, 4 * tokenMillis);
+                at(soonAfter(from, 0, to), "pause " + paused + " " + millis + " ms");
+                at(soonAfter(from, 0, to), "partition " + victim);
+            }
+            case REJECT -> at(from, "reject " + victim + " drop-outgoing");
+            case REJECT_IN -> at(from, "reject " + victim);
+            case REJECT_LINK -> at(from, "reject " + victim + " link 0" + maybeDropOutgoing());
+            case REJECT_LAST -> {
+                at(from, "unplug " + victim + " link 0");
+                at(from, "reject " + victim + " link 1" + maybeDropOutgoing());
+            }
+            case DRIFT -> {
+                // The worst case for the lease: it lasts longest, and the promises end soonest.
+                nodes.forEach(node -> drift(from, node, node == victim ? -MAX_DRIFT : MAX_DRIFT));
+                at(soonAfter(from, 1000, to), "partition " + victim);
+            }
+            case MERGE_CUT -> mergeDuringCut(victim, first, from, to);
+            case RESTART_CUT -> {
+                at(from, "partition " + victim);
+                for (int node : nodes.subList(0, (int) vary(1, 1, nodeCount - 1))) {
+                    at(soonAfter(from, 1000, to), "restart " + node);
+                }
+            }
+            case BLINK -> blink(victim, from, to);
+            case SWITCH -> switchOutages(from, to);
             case BUSY_NODE -> overload(victim, from, to);
             case BUSY_MOST -> nodes.stream().filter(node -> node != witness).forEach(node -> overload(node, from, to));
             case BUSY_ALL -> nodes.forEach(node -> overload(node, from, to));
@@ -166,6 +250,50 @@ public final class ShapeWriter {
             time += vary(9000, tokenMillis / 4, 3 * tokenMillis);
             at(Math.min(time, to), "heal");
         }
+    }
+
+    /** Lets one node return just as another is cut off. */
+    private void mergeDuringCut(int returning, int cutOff, long from, long to) {
+        long healMillis = from + vary((to - from) / 2, (to - from) / 4, (to - from) * 3 / 4);
+        long cutMillis = Math.max(from, Math.min(to, healMillis + vary(0, -tokenMillis, tokenMillis / 2)));
+        at(from, "partition " + returning);
+        if (cutMillis < healMillis) {
+            at(cutMillis, "partition " + returning + " | " + cutOff);
+        }
+        at(healMillis, "heal");
+        at(Math.max(cutMillis, healMillis), "partition " + cutOff);
+    }
+
+    /** Cuts a node off again and again, each time for less than the token timeout. */
+    private void blink(int victim, long from, long to) {
+        for (long time = from; time < to; time += vary(14_000, tokenMillis / 4, 3 * tokenMillis)) {
+            at(
+                    time,
+                    varies && random.nextInt(4) == 0
+                            ? "reject " + victim + maybeDropOutgoing()
+                            : "partition " + victim);
+            time += vary(2200, tokenMillis / 4, tokenMillis - MARGIN_MILLIS);
+            at(Math.min(time, to), "heal");
+        }
+    }
+
+    /** Cuts all paths again and again. */
+    private void switchOutages(long from, long to) {
+        String everyNodeAlone = allNodes().stream().map(ActionText::name).collect(Collectors.joining(" | "));
+        for (long time = from; time < to; time += vary(8000, tokenMillis / 2, 4 * tokenMillis)) {
+            at(time, "partition " + everyNodeAlone);
+            time += vary(5000, tokenMillis / 2, 3 * tokenMillis);
+            at(Math.min(time, to), "heal");
+        }
+    }
+
+    /** Returns a time that is the standard delay after another, or up to 1.5 token timeouts if the scenario varies. */
+    private long soonAfter(long from, long standardMillis, long to) {
+        return Math.min(to, from + vary(standardMillis, 0, 3 * tokenMillis / 2));
+    }
+
+    private String maybeDropOutgoing() {
+        return varies && random.nextBoolean() ? "" : " drop-outgoing";
     }
 
     /** Pauses nodes again and again, each time for less than the token timeout. */

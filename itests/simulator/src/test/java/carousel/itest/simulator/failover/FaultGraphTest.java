@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 
 class FaultGraphTest {
-    private final FaultGraph graph = new FaultGraph(5);
+    private final FaultGraph graph = new FaultGraph(1, 1, 1, 1, 1);
 
     @Test
     void blamesOnlyANodeWhosePathsAreAllFaulty() {

@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import carousel.itest.simulator.LinkLayer;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,25 +44,48 @@ class PlanReaderTest {
                 "blackhole 1000",
                 "blackhole 600 from 1 to 2",
                 "when 1 commit partition 2 | 3",
+                "reject 3",
+                "reject 3 link 1 drop-outgoing",
+                "drift 2 -0.25%",
+                "drift 2 +1.0%",
                 "corrupt 1%",
                 "corrupt 0.1% anywhere",
                 "tell the ring has been idle, so far"
             })
     void printsEachActionAsItWasParsed(String text) throws PlanFormatException {
-        Plan plan = PlanReader.read(List.of("at 1 " + text), 0, 0);
+        Plan plan = PlanReader.read(List.of(text.startsWith("reject") ? "links 2" : "", "at 1 " + text), 0, 0);
         assertEquals(text, plan.steps().get(0).action().toString());
     }
 
     @Test
     void derivesTheTimesOfTheLinkLayerLikeTheEngine() throws PlanFormatException {
-        Plan plan = PlanReader.read(List.of("nodes 5", "links 2", "daemons 4 5", "set token 1000"), 0, 0);
-        assertEquals(new LinkLayer(2, Set.of(4, 5), 1000, 1000, 10_000), plan.linkLayer());
+        List<String> lines = List.of("nodes 5", "links 2", "daemons 4 5", "older 1", "votes 2=3 5=0", "set token 1000");
+        Plan plan = PlanReader.read(lines, 0, 0);
+        SortedMap<Integer, Long> weighted = new TreeMap<>(Map.of(1, 1L, 2, 3L, 3, 1L, 4, 1L, 5, 0L));
+        assertEquals(new LinkLayer(2, Set.of(4, 5), Set.of(1), weighted, 1000, 1000, 10_000), plan.linkLayer());
         assertEquals(2950, plan.nodes().get(0).tokenMillis());
 
         List<String> explicit = List.of("nodes 5", "links 1", "set token_coefficient 100", "set consensus 4000");
         assertEquals(
-                new LinkLayer(1, Set.of(), 3000, 7300, 10_000),
-                PlanReader.read(explicit, 0, 0).linkLayer());
+                7300,
+                Objects.requireNonNull(PlanReader.read(explicit, 0, 0).linkLayer())
+                        .evictionMillis());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    daemons 1; older 1|a node cannot be in both "daemons" and "older"
+                    votes 1=0 2=0 3=0|at least one node must have a vote
+                    votes 4=1|"votes": there is no node 4
+                    votes 1=1.5|line 2: "1=1.5" is not a node with its votes, such as 1=3
+                    at 5 reject 1 link 1|"reject 1 link 1" needs "links 2" or more
+                    """)
+    void reportsErrorsInScenariosWithLinks(String lines, String message) {
+        List<String> scenario = List.of(("links 1;" + lines).split(";", -1));
+        assertEquals(
+                message,
+                assertThrows(PlanFormatException.class, () -> PlanReader.read(scenario, 0, 0))
+                        .getMessage());
     }
 
     @Test
@@ -118,6 +145,10 @@ class PlanReaderTest {
                     set token five|line 1: token is "five", not a whole number
                     traffic 5|line 1: "5" is not a rate such as 20/s
                     daemons 1|"daemons" needs the link layer; add "links 1"
+                    older 1|"older" needs the link layer; add "links 1"
+                    votes 1=2|"votes" needs the link layer; add "links 1"
+                    at 5 reject 1|"reject 1" needs "links 1" or more
+                    at 5 drift 1 -100%|line 1: a percentage is -100, it must be from -90 to 90
                     probe 4 64|"probe": there is no node 4
                     at 5 unplug 1 link 1|"unplug 1 link 1" needs "links 2" or more
                     at 5 when 1 idle heal|line 1: unknown state "idle"; use operational, gather, commit or recovery

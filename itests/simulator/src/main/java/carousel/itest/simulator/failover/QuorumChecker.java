@@ -1,0 +1,215 @@
+package carousel.itest.simulator.failover;
+
+import carousel.api.quorum.QuorumState;
+import carousel.api.totem.FailoverTimes;
+import carousel.itest.simulator.LinkLayer;
+import carousel.itest.simulator.SimulatedNode;
+import carousel.itest.simulator.Simulation;
+import carousel.itest.simulator.check.Violation;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the answers of the quorum services in a run with the link layer: V-1, V-2, W-6, W-7 and W-8.
+ *
+ * <p>The passing of time can only end a quorum. Two nodes therefore begin to be quorate together only in an event of one
+ * of them, and a check at each such event covers every instant.
+ */
+final class QuorumChecker {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** What is known about one node. */
+    private static final class Answers {
+        final SimulatedNode node;
+        QuorumState last = QuorumState.UNDECIDED;
+        int incarnation;
+
+        /** Since when the node has been isolated, and quorate next to a majority. */
+        long overlapSinceMillis = NEVER;
+
+        /** When the node was last quorate, or had no reason to be. */
+        long contentMillis;
+
+        Answers(SimulatedNode node) {
+            this.node = node;
+        }
+    }
+
+    private final Simulation simulation;
+    private final LinkLayer layer;
+    private final FaultHistory history;
+    private final List<Answers> nodes;
+    private final Map<Integer, Answers> nodesById = new HashMap<>();
+    private final long maxWaitMillis;
+    private long anyQuorateMillis;
+
+    /** The longest overlap that a node has published. Daemons publish none, so it applies to them. */
+    private long publishedOverlapMillis;
+
+    /** Creates a checker that gives a healthy majority this long to form a ring. */
+    QuorumChecker(Simulation simulation, LinkLayer layer, FaultHistory history, long maxRecoveryMillis) {
+        this.simulation = simulation;
+        this.layer = layer;
+        this.history = history;
+        nodes = simulation.nodes().stream().map(Answers::new).toList();
+        nodes.forEach(answers -> nodesById.put(answers.node.id(), answers));
+        // A restarted node can wait for one lease, which lasts about 4/3 of the eviction time.
+        maxWaitMillis = maxRecoveryMillis + 4 * layer.evictionMillis() / 3;
+    }
+
+    /** Checks a notification, or the result of a query. */
+    void reported(SimulatedNode node, QuorumState state) {
+        reported(Objects.requireNonNull(nodesById.get(node.id())), state);
+    }
+
+    private void reported(Answers answers, QuorumState state) {
+        SimulatedNode node = answers.node;
+        boolean isSameProcess = node.isRunning() && answers.incarnation == node.log().incarnation;
+        QuorumState before = isSameProcess ? answers.last : QuorumState.UNDECIDED;
+        answers.last = state;
+        answers.incarnation = node.log().incarnation;
+        if (before.quorate() == state.quorate() && before.ring().equals(state.ring())) {
+            return;
+        }
+        simulation.note(node.id(), (state.quorate() ? "quorate" : "not quorate") + " in ring " + state.ring());
+        if (state.quorate()) {
+            checkExclusion(node, state);
+            notePublishedOverlap(node);
+        } else if (before.quorate()) {
+            checkLoss(node, state);
+        }
+    }
+
+    /** Checks V-1 for a node that has become quorate, or has a new view. */
+    private void checkExclusion(SimulatedNode node, QuorumState state) {
+        for (Answers other : nodes) {
+            QuorumState otherState = other.node.quorumState();
+            if (other.node != node && otherState.quorate()) {
+                checkExclusion(node, state, other.node, otherState);
+                checkExclusion(other.node, otherState, node, state);
+            }
+        }
+    }
+
+    private void checkExclusion(SimulatedNode node, QuorumState view, SimulatedNode other, QuorumState otherView) {
+        if (isLeftBehind(node, view, otherView) && needsLease(node)) {
+            throw violation("V-1: " + describe(node, view) + ", and " + describe(other, otherView));
+        }
+    }
+
+    /** Returns whether the other view lacks a node, and is not older than that node's view. */
+    private static boolean isLeftBehind(SimulatedNode node, QuorumState view, QuorumState otherView) {
+        return Long.compareUnsigned(otherView.ring().sequence(), view.ring().sequence()) >= 0
+                && !otherView.members().contains(node.id());
+    }
+
+    /** Decides from the scenario, and not from what the node reports, whether its ring must use the lease. */
+    private boolean needsLease(SimulatedNode node) {
+        return node.members().stream().allMatch(layer::isCurrent);
+    }
+
+    /** Checks W-6, and W-7 for the quorum. */
+    private void checkLoss(SimulatedNode node, QuorumState state) {
+        history.update();
+        if (history.canAffectHealthyNodes()) {
+            return;
+        }
+        String loss = "node " + node.id() + " lost quorum in ring " + state.ring() + " of " + state.members();
+        if (history.isFaultless(node)) {
+            throw violation("W-6: " + loss + ", but it is in a majority that had no fault");
+        }
+        if (history.hadOnlyInterruptions(node)) {
+            throw violation("W-7: " + loss + ", but none of its interruptions reached the token timeout");
+        }
+    }
+
+    /** Finds leases that have run out, and checks the time limits. */
+    void tick() {
+        for (Answers answers : nodes) {
+            reported(answers, answers.node.quorumState());
+        }
+        if (layer.isMixed()) {
+            nodes.forEach(this::checkOverlap);
+        }
+        checkLiveness();
+    }
+
+    private void notePublishedOverlap(SimulatedNode node) {
+        if (layer.isCurrent(node.id())) {
+            FailoverTimes times = node.totem().lease().times();
+            publishedOverlapMillis = Math.max(publishedOverlapMillis, times.overlapMillis());
+        }
+    }
+
+    /** Checks V-2. */
+    private void checkOverlap(Answers answers) {
+        SimulatedNode node = answers.node;
+        Answers rival = answers.last.quorate() && !layer.olderNodes().contains(node.id()) ? rivalOf(answers) : null;
+        if (rival == null || node.isPaused()) {
+            answers.overlapSinceMillis = NEVER;
+            return;
+        }
+        answers.overlapSinceMillis = Math.min(answers.overlapSinceMillis, simulation.nowMillis());
+        long overlapMillis =
+                layer.isCurrent(node.id()) ? node.totem().lease().times().overlapMillis() : publishedOverlapMillis;
+        if (simulation.nowMillis() - answers.overlapSinceMillis > overlapMillis + history.pauseMillis(node)) {
+            throw violation("V-2: for more than the published overlap of " + overlapMillis + " ms, isolated "
+                    + describe(node, answers.last) + ", and " + describe(rival.node, rival.last));
+        }
+    }
+
+    /** Returns a quorate node whose view has a node of this version, and from which the given node is isolated. */
+    private @Nullable Answers rivalOf(Answers answers) {
+        for (Answers other : nodes) {
+            if (other.last.quorate()
+                    && !other.last.ring().equals(answers.last.ring())
+                    && isLeftBehind(answers.node, answers.last, other.last)
+                    && other.last.members().stream().anyMatch(layer::isCurrent)
+                    && history.isIsolated(answers.node, other.last.members())) {
+                return other;
+            }
+        }
+        return null;
+    }
+
+    /** Checks W-8. */
+    private void checkLiveness() {
+        long now = simulation.nowMillis();
+        boolean hasFault = history.hasNetworkFault();
+        boolean isExcused = history.healthyNow().isEmpty() || (hasFault && layer.isMixed());
+        for (Answers answers : nodes) {
+            SimulatedNode node = answers.node;
+            if (isExcused || answers.last.quorate()) {
+                anyQuorateMillis = now;
+            }
+            if (isExcused
+                    || answers.last.quorate()
+                    || hasFault
+                    || !node.hasMajority()
+                    || !history.healthyNow().contains(node)) {
+                answers.contentMillis = now;
+            } else if (isOverdue(answers.contentMillis)) {
+                throw violation("W-8: healthy node " + node.id() + " has had a majority ring for " + maxWaitMillis
+                        + " ms, but is not quorate");
+            }
+        }
+        if (isOverdue(anyQuorateMillis)) {
+            throw violation("W-8: a majority has been healthy for " + maxWaitMillis + " ms, but no node is quorate");
+        }
+    }
+
+    private boolean isOverdue(long sinceMillis) {
+        return simulation.nowMillis() - Math.max(sinceMillis, history.lastChangeMillis()) > maxWaitMillis;
+    }
+
+    private static String describe(SimulatedNode node, QuorumState state) {
+        return "node " + node.id() + " is quorate in ring " + state.ring() + " of " + state.members();
+    }
+
+    private Violation violation(String message) {
+        return new Violation(simulation.describe(message));
+    }
+}
