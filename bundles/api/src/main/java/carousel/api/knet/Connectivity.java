@@ -87,6 +87,22 @@ public interface Connectivity {
         return 0;
     }
 
+    /**
+     * Returns whether a pong on the route in use was late or lost, and the route has not recovered since. Recovery takes
+     * two timely pongs in a row, or ten after a loss.
+     */
+    default boolean isSuspect(int hostId) {
+        return false;
+    }
+
+    /**
+     * Returns whether the route in use is still losing pings. Unlike {@link #lossPercent}, this includes a loss so
+     * heavy that it looks like a series of outages. A pause of either node is no loss.
+     */
+    default boolean isLossy(int hostId) {
+        return false;
+    }
+
     /** Returns the time since the event loop last ran over 200 ms late, or {@link Long#MAX_VALUE} if it never did. */
     default long sinceOwnPauseNanos() {
         return Long.MAX_VALUE;

@@ -29,10 +29,12 @@ public interface KnetListener {
     void reachabilityChanged(int hostId, boolean reachable);
 
     /**
-     * Reports that a host's process has exited: its last link is down, its operating system reported a closed port, and
-     * no packet has arrived since. It follows {@link #reachabilityChanged}. There is no such call if a firewall drops
-     * the report or the machine itself fails.
+     * Is never called.
+     *
+     * @deprecated A closed port does not prove that a process has exited, because a firewall can report one too. Use
+     *     {@link #reachabilityChanged}.
      */
+    @Deprecated(since = "0.4.0")
     default void hostGone(int hostId) {}
 
     /** Returns whether a host is in this node's ring. A link without heartbeats counts as up while this is true. */

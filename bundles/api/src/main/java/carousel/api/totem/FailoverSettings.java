@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
  * @param enabled false for Corosync's exact timing; the other settings are then unused
  * @param baseTokenMillis {@code totem.token} without the coefficient, from which the other times are derived
  * @param evictionMillis how long a member must be unresponsive before it is evicted; at least {@code baseTokenMillis}
- * @param quarantineMillis how long the links of a quarantined node must be healthy the first time; 0 disables quarantine
- * @param votes the votes of every configured node, by node id
+ * @param quarantineMillis how long the links of a quarantined node must be healthy; 0 disables quarantine
+ * @param votes the votes of every configured node, by node id. {@link Totem#setVotes} replaces these votes and the next
+ *     two settings
  * @param expectedVotes the votes of the whole cluster, including a quorum device. More than half of them are a majority
  * @param hasTieBreaker whether a partition without a majority can be quorate, for example through a quorum device
  */

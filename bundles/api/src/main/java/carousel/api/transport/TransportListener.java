@@ -35,8 +35,8 @@ public interface TransportListener {
     void unreachable(TransportLink link, String reason);
 
     /**
-     * Reports that the peer's host is running but its port is closed, so its process has exited or has not started yet.
-     * It implies {@link #unreachable}. The default calls {@link #refused}, for listeners that implement only that
+     * Reports that the peer's port is closed, or that a firewall has rejected a packet. This has the effect of {@link
+     * #unreachable}. The default calls {@link #refused}, for listeners that implement only that
      * method.
      */
     default void portClosed(TransportLink link, String reason) {

@@ -134,11 +134,6 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
     }
 
     @Override
-    public void hostGone(int hostId) {
-        totem.memberGone(hostId);
-    }
-
-    @Override
     public Connectivity connectivity() {
         return knet.connectivity();
     }

@@ -3,8 +3,10 @@ package carousel.knet.internal.connectivity;
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.ConnectivityView;
+import carousel.api.knet.HeartbeatUser;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.NodeReport;
+import carousel.api.knet.PeerKind;
 import carousel.api.knet.Route;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
@@ -14,6 +16,7 @@ import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
 import carousel.knet.internal.link.PingHistory;
+import carousel.knet.internal.wire.Ping;
 import carousel.knet.internal.wire.Report;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -55,6 +58,7 @@ public final class ConnectivityMonitor implements Connectivity {
     private final Reporter reporter;
     private final LoopTimer timer;
     private ConnectivitySettings settings = ConnectivitySettings.OFF;
+    private @Nullable HeartbeatUser user;
     private long requestNanos;
     private boolean hasNews;
     private boolean needsReset;
@@ -104,6 +108,9 @@ public final class ConnectivityMonitor implements Connectivity {
         if (!timer.isRunning()) {
             tick();
         }
+        if (user != null && isEnabled()) {
+            user.heartbeat();
+        }
     }
 
     private void tick() {
@@ -113,6 +120,7 @@ public final class ConnectivityMonitor implements Connectivity {
         long now = loop.nanoTime();
         pauses.check(now);
         long tokenNanos = TimeUnit.MILLISECONDS.toNanos(settings.tokenMillis());
+        long evictionNanos = user == null ? tokenNanos : user.evictionSilenceNanos();
         long watchNanos = 2 * tokenNanos;
         boolean isRingWaiting = now - requestNanos < Math.max(3 * TICK_NANOS, tokenNanos / 10);
         long roundNanos = prober.roundNanos();
@@ -136,7 +144,7 @@ public final class ConnectivityMonitor implements Connectivity {
             hasNews |= isHostBusy && isOfInterest;
             reporter.observe(host, now, isWatched);
             if (isWatched && isOfInterest) {
-                delayNanos = Math.min(delayNanos, reporter.repeatSilence(host, now, roundNanos));
+                delayNanos = Math.min(delayNanos, reporter.repeatSilence(host, now, roundNanos, evictionNanos));
             }
         }
         if (delayNanos < TICK_NANOS) {
@@ -193,6 +201,14 @@ public final class ConnectivityMonitor implements Connectivity {
     /** Handles a pong from {@code host} that the node {@code via} has forwarded. */
     public void relayedPongReceived(Host host, Host via, long pingNanos, long backlogNanos) {
         router.pongReceived(host, via, loop.nanoTime(), pingNanos, backlogNanos);
+    }
+
+    /** Passes the data of a valid pong, if it has any, to the user of the heartbeat. */
+    public void readPongData(Host host, ByteBuffer pong, int at, int length) {
+        if (length == Ping.LENGTH_WITH_DATA && user != null && isEnabled()) {
+            host.pongDataReceived();
+            user.readPong(host.id, Ping.nanoTime(pong, at), pong, at + Ping.LENGTH);
+        }
     }
 
     /** Stores a valid report. */
@@ -304,6 +320,37 @@ public final class ConnectivityMonitor implements Connectivity {
     }
 
     @Override
+    public PeerKind kind(int hostId) {
+        Host host = hosts.find(hostId);
+        return host == null ? PeerKind.UNKNOWN : host.kind();
+    }
+
+    @Override
+    public void setHeartbeatUser(HeartbeatUser heartbeatUser) {
+        user = heartbeatUser;
+        control.setHeartbeatUser(heartbeatUser);
+    }
+
+    @Override
+    public boolean hasHeartbeatUser(int hostId) {
+        Host host = hosts.find(hostId);
+        return host != null && host.exchangesPongData();
+    }
+
+    @Override
+    public void ping(int hostId) {
+        Host host = hosts.find(hostId);
+        if (host == null || !isEnabled()) {
+            return;
+        }
+        if (host.isReachable()) {
+            control.pingOnRoute(host);
+        } else {
+            prober.probe(host, loop.nanoTime(), TICK_NANOS);
+        }
+    }
+
+    @Override
     public Route route(int hostId) {
         Host host = hosts.find(hostId);
         return host == null ? Route.NONE : host.route();
@@ -331,6 +378,20 @@ public final class ConnectivityMonitor implements Connectivity {
     public int lossPercent(int hostId) {
         PingHistory pings = pingsOf(hostId);
         return pings == null ? 0 : pings.lossPercent();
+    }
+
+    @Override
+    public boolean isSuspect(int hostId) {
+        PingHistory pings = pingsOf(hostId);
+        return pings != null && (pings.isSuspect() || pings.hasFailed());
+    }
+
+    @Override
+    public boolean isLossy(int hostId) {
+        PingHistory pings = pingsOf(hostId);
+        return pings != null
+                && pings.hasFailed()
+                && (pings.lossPercent() >= PingHistory.HIGH_LOSS_PERCENT || !pings.isWorking(loop.nanoTime()));
     }
 
     private @Nullable PingHistory pingsOf(int hostId) {

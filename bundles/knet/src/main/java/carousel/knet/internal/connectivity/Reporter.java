@@ -60,7 +60,7 @@ final class Reporter {
         boolean wasListening;
         boolean wasWatched;
 
-        /** Whether the peer's silence had reached {@link #evictionNanos} when it was last checked. */
+        /** Whether the peer's silence was long enough for an eviction when it was last checked. */
         boolean wasEvictable;
     }
 
@@ -147,28 +147,22 @@ final class Reporter {
      * hosts share one report. When the silence is long enough for an eviction, reports it immediately and then
      * continuously, because the ring waits for the last member's report.
      *
+     * @param evictionNanos the shortest silence for which the ring evicts a member
      * @return the time until the immediate report is due, or {@link Long#MAX_VALUE} if that time has passed
      */
-    long repeatSilence(Host host, long now, long roundNanos) {
+    long repeatSilence(Host host, long now, long roundNanos, long evictionNanos) {
         Progress progress = progressOf(host);
         long tokenNanos = MILLISECONDS.toNanos(settings.tokenMillis());
         long silenceNanos = host.silence.runningNanos(now);
-        boolean isEvictable = silenceNanos >= evictionNanos();
+        long limitNanos = evictionNanos + MILLISECONDS.toNanos(1); // a report rounds down to milliseconds
+        boolean isEvictable = silenceNanos >= limitNanos;
         isUrgent |= isEvictable && !progress.wasEvictable;
-        if ((isEvictable && (!progress.wasEvictable || silenceNanos < tokenNanos * 4 / 3))
+        if ((isEvictable && (!progress.wasEvictable || silenceNanos < limitNanos + tokenNanos / 3))
                 || Math.floorDiv(now, roundNanos) != Math.floorDiv(progress.lastEntryNanos, roundNanos)) {
             progress.entryRepetitions = Math.max(1, progress.entryRepetitions);
         }
         progress.wasEvictable = isEvictable;
-        return isEvictable ? Long.MAX_VALUE : evictionNanos() - silenceNanos;
-    }
-
-    /**
-     * Returns the shortest silence for which the ring evicts a member: the token timeout plus the ring's margin, rounded
-     * up to the milliseconds of a report.
-     */
-    private long evictionNanos() {
-        return MILLISECONDS.toNanos(settings.tokenMillis() + Math.max(settings.tokenMillis() / 60, 5) + 1);
+        return isEvictable ? Long.MAX_VALUE : limitNanos - silenceNanos;
     }
 
     /** Sends the reports that are due. Returns whether more are pending. */

@@ -119,7 +119,6 @@ final class Router {
     /** Stops using a link that the peer is about to close. */
     void closingReceived(Link link) {
         link.isClosedByPeer = true;
-        link.host.exitDetector.closingAnnounced();
         boolean wasAvoided = link.isAvoided;
         link.avoid();
         if (!wasAvoided && link.isUsable()) {

@@ -156,7 +156,6 @@ public final class Receiver {
             dropNotAllowed(source);
             return;
         }
-        host.exitDetector.packetReceived();
         link.updatePeerAddress(source);
         switch (Header.type(packet, at)) {
             case Header.TYPE_PING -> receivedPing(link, packet, at, length, source);
@@ -216,7 +215,8 @@ public final class Receiver {
                 Ping.sequence(packet, at),
                 Ping.isTimed(packet, at),
                 Ping.nanoTime(packet, at),
-                Ping.senderKind(packet, at));
+                Ping.senderKind(packet, at),
+                Ping.acceptsPongData(packet, at));
         if (hasRestarted || (wasCapable && !host.isCapable())) {
             monitor.peerRestarted(host);
         }
@@ -232,7 +232,7 @@ public final class Receiver {
     }
 
     private void receivedPong(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
-        if (dropIfMalformed(Ping.validate(length), source)) {
+        if (dropIfMalformed(Ping.validatePong(length), source)) {
             return;
         }
         link.counters.pong.received(length);
@@ -242,6 +242,7 @@ public final class Receiver {
         long now = loop.nanoTime();
         link.pongReceived(
                 now, Ping.nanoTime(packet, at), backlogNanos(packet, at), Ping.isResponderCapable(packet, at));
+        monitor.readPongData(link.host, packet, at, length);
         switch (link.heartbeat.pongReceived(now, Ping.nanoTime(packet, at), link.isConnected())) {
             case ENOUGH -> linkStates.up(link);
             case COUNTED -> {
@@ -283,7 +284,6 @@ public final class Receiver {
             dropNotAllowed(source);
             return;
         }
-        host.exitDetector.packetReceived();
         if (Header.type(packet, at) != Header.TYPE_DATA && monitor.isEnabled() && link.isSwitchedOn()) {
             receivedAddition(link, packet, at, length, source);
             return;
@@ -329,14 +329,15 @@ public final class Receiver {
             drop(DropReason.NOT_ALLOWED, "it was relayed, but its original sender does not support relaying", source);
             return;
         }
-        origin.exitDetector.packetReceived();
         countRelayed(link, packet, at, length);
         switch (Header.type(packet, inner)) {
             case Header.TYPE_DATA -> acceptData(origin, packet, inner, innerLength, source);
             case Header.TYPE_REPORT -> monitor.reportReceived(origin, packet, inner, innerLength);
-            case Header.TYPE_PONG ->
+            case Header.TYPE_PONG -> {
                 monitor.relayedPongReceived(
                         origin, link.host, Ping.nanoTime(packet, inner), backlogNanos(packet, inner));
+                monitor.readPongData(origin, packet, inner, innerLength);
+            }
             default -> {
                 applyPing(origin, packet, inner);
                 control.pongThrough(link, origin, packet, inner, monitor.backlogNanos(loop.nanoTime()));

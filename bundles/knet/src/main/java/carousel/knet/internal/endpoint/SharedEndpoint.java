@@ -235,14 +235,7 @@ public final class SharedEndpoint implements TransportListener {
 
     @Override
     public void portClosed(TransportLink transportLink, String reason) {
-        Link link = find(transportLink);
-        if (link != null && !link.isClosedByPeer) {
-            if (link.isConnected()) {
-                link.host.exitDetector.portClosed();
-            } else {
-                link.host.exitDetector.portClosedLate(link.number);
-            }
-        }
+        // A firewall can report a closed port too, so this says nothing about the peer's process.
         unreachable(transportLink, reason);
     }
 

@@ -1,6 +1,7 @@
 package carousel.knet.internal.link;
 
 import carousel.api.knet.DropReason;
+import carousel.api.knet.HeartbeatUser;
 import carousel.api.knet.Route;
 import carousel.api.loop.EventLoop;
 import carousel.knet.internal.HandleCounters;
@@ -35,6 +36,7 @@ public final class ControlSender {
     private final ByteBuffer plain = ByteBuffer.allocateDirect(Relay.MAX_BYTES);
     private final ByteBuffer encrypted = ByteBuffer.allocateDirect(ENCRYPTED_CAPACITY_BYTES);
     private boolean isCapable;
+    private @Nullable HeartbeatUser user;
 
     public ControlSender(
             int nodeId,
@@ -58,6 +60,11 @@ public final class ControlSender {
         isCapable = capable;
     }
 
+    /** Sets the source of the data in pongs. */
+    public void setHeartbeatUser(HeartbeatUser heartbeatUser) {
+        user = heartbeatUser;
+    }
+
     /** Returns false while the node sends nothing because its crypto or compression provider is missing. */
     public boolean canSend() {
         return crypto.canTransmit() && !compression.isDecompressorMissing();
@@ -73,13 +80,20 @@ public final class ControlSender {
     /** Pings every reachable peer, so that it learns promptly whether this node supports reports and relaying. */
     public void pingReachableHosts() {
         for (Host host : hosts.all()) {
-            Link link = host.active(0);
-            Link firstHop = host.relay.firstHop();
-            if (link != null) {
-                ping(link, true);
-            } else if (firstHop != null) {
-                pingThrough(firstHop, host, loop.nanoTime(), true);
-            }
+            pingOnRoute(host);
+        }
+    }
+
+    /** Pings a host on the route that its data takes. The ping replaces the next regular one of the link. */
+    public void pingOnRoute(Host host) {
+        long now = loop.nanoTime();
+        Link link = host.active(0);
+        Link firstHop = host.relay.firstHop();
+        if (link != null) {
+            link.heartbeat.pingSent(now);
+            ping(link, true);
+        } else if (firstHop != null) {
+            pingThrough(firstHop, host, now, true);
         }
     }
 
@@ -94,7 +108,9 @@ public final class ControlSender {
         plain.clear().limit(at + Ping.LENGTH).order(ByteOrder.BIG_ENDIAN);
         Ping.put(plain, at, nodeId, linkNumber, now, sequence.last(), timed);
         Ping.putCarouselMark(plain, at);
-        if (isCapable) {
+        if (isCapable && user != null) {
+            Ping.putPongDataCapability(plain, at);
+        } else if (isCapable) {
             Ping.putCapability(plain, at);
         }
     }
@@ -104,6 +120,9 @@ public final class ControlSender {
         copy(Relay.HEADER_BYTES, ping, at, Ping.LENGTH);
         Ping.putResponder(plain, Relay.HEADER_BYTES, backlogNanos);
         Header.convertToResponse(plain, Relay.HEADER_BYTES, Header.TYPE_PONG, nodeId);
+        if (firstHop.host.exchangesPongData()) { // an older relay would drop a pong with data
+            appendPongData(target, ping, at);
+        }
         sendThrough(firstHop, target, firstHop.counters.otherControl);
     }
 
@@ -175,7 +194,15 @@ public final class ControlSender {
         if (isCapable) {
             Ping.putResponder(plain, 0, backlogNanos);
         }
+        appendPongData(link.host, ping, at);
         send(link, plain, encrypted, link.counters.pong);
+    }
+
+    private void appendPongData(Host target, ByteBuffer ping, int at) {
+        if (isCapable && user != null && Ping.acceptsPongData(ping, at)) {
+            int end = plain.limit();
+            user.writePong(target.id, plain.limit(end + HeartbeatUser.DATA_BYTES), end);
+        }
     }
 
     public void pmtudReply(Link link, ByteBuffer probe, int at) {

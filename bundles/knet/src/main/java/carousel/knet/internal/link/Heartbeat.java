@@ -1,5 +1,6 @@
 package carousel.knet.internal.link;
 
+import carousel.api.knet.HeartbeatUser;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.transport.TransportLink;
@@ -11,7 +12,7 @@ import carousel.knet.internal.connectivity.ConnectivityMonitor;
  */
 public final class Heartbeat {
     /** The heartbeat period, as in libknet. Ping intervals are rounded up to a multiple of it. */
-    public static final long TICK_NANOS = 200_000_000L;
+    public static final long TICK_NANOS = HeartbeatUser.HEARTBEAT_NANOS;
 
     private static final int TICKS_PER_ADJUSTMENT = 5;
 
@@ -66,7 +67,7 @@ public final class Heartbeat {
         }
         long now = loop.nanoTime();
         for (Host host : hosts.all()) {
-            linkStates.checkProcessExit(host);
+            host.countHeartbeat();
             boolean canPing = false;
             for (Link link : host.links()) {
                 canPing |= check(link, now, adjust);

@@ -34,7 +34,6 @@ public final class Host {
     final String name;
     public final DuplicateWindow window = new DuplicateWindow();
     public final Reassembly reassembly;
-    public final ProcessExitDetector exitDetector = new ProcessExitDetector();
     public final SilenceClock silence = new SilenceClock();
     public final RelayPath relay = new RelayPath();
     public final PlannedOutage plannedOutage = new PlannedOutage();
@@ -59,6 +58,8 @@ public final class Host {
 
     /** The software that the peer last ran. Unlike {@link #isCarousel}, it is kept while the peer is unreachable. */
     private PeerKind kind = PeerKind.UNKNOWN;
+
+    private boolean exchangesPongData;
 
     private boolean hadKeyMismatch;
     private long keyMismatchNanos;
@@ -227,6 +228,16 @@ public final class Host {
         kind = PeerKind.CAROUSEL;
     }
 
+    /** Returns whether the peer attaches data to its pongs, and accepts such pongs (knet-connectivity 10). */
+    public boolean exchangesPongData() {
+        return exchangesPongData;
+    }
+
+    /** Records that a pong of the peer has carried data. */
+    public void pongDataReceived() {
+        exchangesPongData = isCapable();
+    }
+
     /** Records a packet from the peer's address that has a different key or encryption settings. */
     public void keyMismatch(long now) {
         hadKeyMismatch = true;
@@ -312,7 +323,8 @@ public final class Host {
      * @param sentNanos the peer's timestamp in the ping
      * @return whether the peer has restarted
      */
-    public boolean pingReceived(int sequence, boolean timed, long sentNanos, PeerKind senderKind) {
+    public boolean pingReceived(
+            int sequence, boolean timed, long sentNanos, PeerKind senderKind, boolean acceptsPongData) {
         isCarousel = senderKind != PeerKind.COROSYNC;
         if (kind == PeerKind.UNKNOWN && !isReachable()) {
             silence.clear(); // the earlier pings were probably sent before the peer had started
@@ -320,6 +332,7 @@ public final class Host {
         boolean isLate = pinged && isOvertaken(sentNanos, newestPingNanos);
         if (!isLate || senderKind != PeerKind.CAROUSEL) {
             kind = senderKind;
+            exchangesPongData = acceptsPongData;
         }
         if (isLate) {
             // Ignore a delayed ping. libknet 1.25 does not: it mistakes a late sequence number 0 for a restart, clears

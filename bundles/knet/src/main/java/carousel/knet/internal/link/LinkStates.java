@@ -55,7 +55,6 @@ public final class LinkStates {
         link.pathMtu.abort();
         if (link.wentDown(loop.nanoTime())) {
             LOG.info("link: host: {} link: {} is down", link.host.id, link.number);
-            link.host.exitDetector.linkWentDown(link.number);
             usableLinksChanged(link.host);
             link.clearPeerAddress();
             listener.linkChanged(link.host.id, link.number, false);
@@ -195,17 +194,7 @@ public final class LinkStates {
         updateDataMtu();
         if (reachable != reachableBefore) {
             reachableHosts += reachable ? 1 : -1;
-            host.exitDetector.reachabilityChanged(reachable);
             listener.reachabilityChanged(host.id, reachable);
-        }
-    }
-
-    /** Checks whether a host's process has exited. Call it once per heartbeat. */
-    void checkProcessExit(Host host) {
-        host.countHeartbeat();
-        if (host.exitDetector.countHeartbeat()) {
-            LOG.info("host: host: {} has closed its port and is silent: its process has exited", host.id);
-            listener.hostGone(host.id);
         }
     }
 

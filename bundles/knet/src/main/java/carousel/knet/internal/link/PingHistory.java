@@ -124,6 +124,11 @@ public final class PingHistory {
         return isSuspect;
     }
 
+    /** Returns whether a ping was lost or the path was avoided, and the path has not recovered since. */
+    public boolean hasFailed() {
+        return hasFailed;
+    }
+
     /** Returns whether the response to a ping is late and no newer ping was answered. */
     public boolean isOverdue(long now) {
         int unanswered = unansweredCount();

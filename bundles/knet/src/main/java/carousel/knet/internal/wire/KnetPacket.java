@@ -14,7 +14,8 @@ public final class KnetPacket {
         }
         return switch (Header.type(buffer, at)) {
             case Header.TYPE_DATA -> Data.validate(buffer, at, length);
-            case Header.TYPE_PING, Header.TYPE_PONG -> Ping.validate(length);
+            case Header.TYPE_PING -> Ping.validate(length);
+            case Header.TYPE_PONG -> Ping.validatePong(length);
             case Header.TYPE_PMTUD, Header.TYPE_PMTUD_REPLY -> MtuProbe.validate(length);
             case Header.TYPE_RELAY -> Relay.validate(buffer, at, length);
             case Header.TYPE_REPORT -> Report.validate(buffer, at, length);

@@ -1,5 +1,6 @@
 package carousel.knet.internal.wire;
 
+import carousel.api.knet.HeartbeatUser;
 import carousel.api.knet.PeerKind;
 import java.nio.ByteBuffer;
 
@@ -28,6 +29,9 @@ public final class Ping {
     /** Length of a ping or pong in bytes. */
     public static final int LENGTH = 26;
 
+    /** Length of a pong that carries the data of a {@link HeartbeatUser}. */
+    public static final int LENGTH_WITH_DATA = LENGTH + HeartbeatUser.DATA_BYTES;
+
     private static final int CAROUSEL_MARK = 'C' << 24 | 'r' << 16 | 's' << 8 | 'l';
 
     /**
@@ -37,6 +41,9 @@ public final class Ping {
     private static final int LEVEL_OFFSET = TIME_OFFSET + Long.BYTES - 1;
 
     private static final byte LEVEL = 1;
+
+    /** The level of a node that also attaches data to its pongs, and accepts such pongs (knet-connectivity 10). */
+    private static final byte PONG_DATA_LEVEL = 2;
 
     /** The bit that a responder sets in a pong to show that it sends connectivity reports and relays packets. */
     private static final int CAPABLE_RESPONDER = 0x40;
@@ -50,6 +57,11 @@ public final class Ping {
     /** Validates the packet's length. */
     public static PacketCheck validate(int length) {
         return length == LENGTH ? PacketCheck.ACCEPTED : PacketCheck.BAD_PING_LENGTH;
+    }
+
+    /** Validates the length of a pong, which may carry data. */
+    public static PacketCheck validatePong(int length) {
+        return length == LENGTH_WITH_DATA ? PacketCheck.ACCEPTED : validate(length);
     }
 
     /** Writes the whole ping, as libknet does. */
@@ -88,6 +100,16 @@ public final class Ping {
             buffer.put(at + LEVEL_OFFSET, (byte) (buffer.get(at + LEVEL_OFFSET) | CAPABLE_RESPONDER));
             buffer.putShort(at + SEQUENCE_OFFSET, (short) Math.min(backlogNanos / NANOS_PER_MILLI, MAX_BACKLOG_MILLIS));
         }
+    }
+
+    /** Marks the ping as sent by a capable node that also exchanges data in pongs. */
+    public static void putPongDataCapability(ByteBuffer buffer, int at) {
+        buffer.put(at + LEVEL_OFFSET, PONG_DATA_LEVEL);
+    }
+
+    /** Returns whether the sender of a ping exchanges data in pongs. */
+    public static boolean acceptsPongData(ByteBuffer buffer, int at) {
+        return isFromCarousel(buffer, at) && buffer.get(at + LEVEL_OFFSET) >= PONG_DATA_LEVEL;
     }
 
     /** Returns whether a pong has the mark of {@link #putResponder}. */

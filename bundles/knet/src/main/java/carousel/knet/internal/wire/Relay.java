@@ -44,7 +44,8 @@ public final class Relay {
         }
         return switch (Header.type(buffer, inner)) {
             case Header.TYPE_DATA -> Data.validate(buffer, inner, innerLength);
-            case Header.TYPE_PING, Header.TYPE_PONG -> Ping.validate(innerLength);
+            case Header.TYPE_PING -> Ping.validate(innerLength);
+            case Header.TYPE_PONG -> Ping.validatePong(innerLength);
             case Header.TYPE_REPORT -> Report.validate(buffer, inner, innerLength);
             default -> PacketCheck.BAD_RELAY;
         };
