@@ -91,7 +91,7 @@ final class DatagramIntake {
         }
         MessageType type = Header.type(datagram, at);
         pauseDetection.received(type);
-        if (pauseDetection.isFlushing() || states.failover().isExcluded(senderNodeId)) {
+        if (pauseDetection.isFlushing()) {
             return;
         }
         context.statistics.count(counterFor(type));

@@ -8,7 +8,6 @@ import carousel.api.totem.RingStore;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
-import carousel.totem.internal.failover.ConfinableNetwork;
 import carousel.totem.internal.membership.DepartureLog;
 import carousel.totem.internal.message.FramePool;
 import carousel.totem.internal.message.MessageWindow;
@@ -33,11 +32,12 @@ public final class RingContext {
 
     public final int nodeId;
     public final EventLoop loop;
-    public final ConfinableNetwork network;
+    public final TotemNetwork network;
     public final RingStore store;
     public final TotemListener listener;
     public final SequenceStart start;
     public final FramePool pool = new FramePool();
+    public final RingVotes votes = new RingVotes();
     public final Statistics statistics = new Statistics();
     final DropLog dropLog = new DropLog();
     public final LastToken lastToken;
@@ -102,7 +102,7 @@ public final class RingContext {
         this.settings = settings;
         this.nodeId = settings.nodeId();
         this.loop = loop;
-        this.network = new ConfinableNetwork(network);
+        this.network = network;
         this.store = store;
         this.listener = listener;
         this.start = start;

@@ -4,6 +4,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.FailoverStatus;
+import carousel.api.totem.Lease;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
@@ -14,6 +15,7 @@ import carousel.api.totem.Totem;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
+import carousel.api.totem.Votes;
 import carousel.totem.internal.membership.GatherReason;
 import carousel.totem.internal.message.SendQueues;
 import carousel.totem.internal.token.TokenPassing;
@@ -69,6 +71,7 @@ public final class RingMember implements Totem {
         pauseDetection = new PauseDetection(context);
         intake = new DatagramIntake(context, states, pauseDetection);
         leaveTimer = context.newTimer(this::finishLeaving);
+        network.connectivity().setHeartbeatUser(states.leaseKeeper());
     }
 
     @Override
@@ -204,6 +207,7 @@ public final class RingMember implements Totem {
         SettingsCheck.checkChange(context.settings, settings);
         context.settings = settings;
         pauseDetection.settingsChanged();
+        states.leaseKeeper().settingsChanged();
         SettingsReport.write(RingContext.LOG, settings);
     }
 
@@ -211,7 +215,21 @@ public final class RingMember implements Totem {
     public void setFailover(FailoverSettings settings) {
         context.configuredNodes.clear();
         settings.votes().keySet().forEach(context.configuredNodes::add);
+        context.votes.setDefault(settings);
         states.failover().configure(settings);
+        states.leaseKeeper().settingsChanged();
+    }
+
+    @Override
+    public void setVotes(Votes votes) {
+        context.votes.report(votes);
+        states.leaseKeeper().settingsChanged();
+        states.failover().scheduleCheck();
+    }
+
+    @Override
+    public Lease lease() {
+        return states.leaseKeeper().lease();
     }
 
     @Override
@@ -285,6 +303,7 @@ public final class RingMember implements Totem {
             context.listener.sendQueueAvailable();
         }
         if (context.running && states.is(RingState.OPERATIONAL)) {
+            states.leaseKeeper().visited();
             confirmedRing = visitedRing;
             visitedRing = context.installedRingId;
             if (confirmedRing.equals(visitedRing) && gatherRequestedIn.equals(visitedRing)) {

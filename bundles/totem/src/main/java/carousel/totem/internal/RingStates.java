@@ -5,6 +5,8 @@ import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.totem.internal.failover.Failover;
+import carousel.totem.internal.lease.LeaseKeeper;
+import carousel.totem.internal.membership.CommitGate;
 import carousel.totem.internal.membership.Commitment;
 import carousel.totem.internal.membership.GatherReason;
 import carousel.totem.internal.membership.Gathering;
@@ -30,11 +32,11 @@ import java.nio.ByteBuffer;
  * </pre>
  *
  * <ul>
- * <li>{@link #commit}: all candidates agree, and this node has the commit token.
+ * <li>{@link #commit}: all candidates agree, this node has the commit token, and the {@link CommitGate} is open.
  * <li>{@link #recover}: the commit token has returned with every member's entry.
  * <li>{@link #install}: the surviving members of the old ring have the same old messages.
  * <li>{@link #gather}: the token is lost, a node joins or leaves, another ring is detected, a candidate does not
- *     respond, a member's process has exited, this node fails to receive messages, or the owner requests it. {@link
+ *     respond, this node fails to receive messages, or the owner requests it. {@link
  *     GatherReason} lists all reasons.
  * </ul>
  *
@@ -43,6 +45,8 @@ import java.nio.ByteBuffer;
 public final class RingStates {
     private final RingContext context;
     private final Failover failover;
+    private final LeaseKeeper leaseKeeper;
+    private final CommitGate gate;
     private final Delivery delivery;
     private final Recovery recovery;
     private final Installation installation;
@@ -59,6 +63,8 @@ public final class RingStates {
     RingStates(RingContext context, SendQueues sendQueues, Runnable visitEnded) {
         this.context = context;
         failover = new Failover(context, this);
+        leaseKeeper = new LeaseKeeper(context, this);
+        gate = new CommitGate(context, this);
         delivery = new Delivery(context);
         recovery = new Recovery(context);
         installation = new Installation(context, delivery);
@@ -87,12 +93,20 @@ public final class RingStates {
         return gathering;
     }
 
-    Commitment commitment() {
+    public Commitment commitment() {
         return commitment;
     }
 
     public Failover failover() {
         return failover;
+    }
+
+    public LeaseKeeper leaseKeeper() {
+        return leaseKeeper;
+    }
+
+    public CommitGate gate() {
+        return gate;
     }
 
     /** Moves from any state to GATHER to find the members of the next ring (protocol rule G-1). */
@@ -110,12 +124,27 @@ public final class RingStates {
         moveTo(RingState.GATHER);
         tokenPassing.expectNoToken();
         gathering.keepOnlySelf();
-        propose();
+        if (gate.admits(gathering.candidates())) {
+            propose();
+        } else {
+            gathering.begin();
+        }
     }
 
     /** Proposes the agreed candidates as a ring by creating a commit token (protocol rule K-1). */
     public void propose() {
-        commit(commitment.create(gathering.candidates()));
+        if (gate.admits(gathering.candidates())) {
+            commit(commitment.create(gathering.candidates()));
+        }
+    }
+
+    /** Commits the ring of a received commit token that lists exactly the candidates (protocol rule K-4). */
+    public void accept(ByteBuffer token, int at, int length) {
+        if (gate.admits(gathering.candidates())) {
+            commit(context.lastToken.begin(token, at, length));
+        } else {
+            gate.keep(token, at, length);
+        }
     }
 
     /**
@@ -123,7 +152,7 @@ public final class RingStates {
      *
      * @param token the commit token, which must be in the buffer of {@link LastToken}
      */
-    public void commit(ByteBuffer token) {
+    private void commit(ByteBuffer token) {
         RingId proposed = commitment.fillEntry(token);
         if (!commitment.store(proposed)) {
             return;
@@ -132,6 +161,7 @@ public final class RingStates {
         context.ringId = proposed;
         context.recordRingSequence(proposed.sequence());
         moveTo(RingState.COMMIT);
+        leaseKeeper.committed();
         gathering.stop();
         tokenPassing.committed();
         commitment.send(token);
@@ -168,7 +198,9 @@ public final class RingStates {
         gathering.installed();
         installation.changeWindows();
         moveTo(RingState.OPERATIONAL);
-        failover.installed(installation.lost());
+        gate.installed();
+        leaseKeeper.installed();
+        failover.installed(installation.left(), installation.lost());
         installation.announceRing();
     }
 

@@ -4,56 +4,49 @@ import carousel.api.totem.NodeFault.Kind;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 
-/** Logs why a new ring has lost members, and counts the failure against the side that was cut off. */
+/** Logs why a new ring has lost members, and records them for their readmission. */
 record Departures(
         RingContext context,
         Peers peers,
         FaultLog faults,
         FailureDetector detector,
         Outages outages,
-        Readmission readmission,
-        Quarantine quarantine,
-        LegacyQuarantine legacyQuarantine) {
-
+        Readmission readmission) {
     /**
-     * Records the members of the previous ring that left without a leave message, and the nodes that fell silent while
-     * they were joining. Both have stalled the ring.
+     * Records the nodes that are missing from the ring that was just installed.
      *
-     * @return whether this node was separated from a majority that is still running
+     * @param left all members of the previous ring that did not move to this one together with this node
+     * @param lostMembers those of them that sent no leave message
+     * @param isLogged whether this node has already logged why it left the others
      */
-    boolean record(NodeSet lostMembers) {
+    void record(NodeSet left, NodeSet lostMembers, boolean isLogged) {
+        // A node that fell silent while it was joining has stalled the ring too.
         NodeSet lost = outages.failedToJoin();
         lost.addAll(lostMembers);
-        NodeSet absent = peers.select(lost, id -> !context.members.contains(id));
-        NodeSet silent = peers.select(absent, outages::wasSilent);
+        NodeSet silent = peers.select(lost, id -> !context.members.contains(id) && outages.wasSilent(id));
+        // After an outage of the whole network, the nodes that happen to meet first must not blame the others.
+        boolean stayedQuorate = peers.isMajorityWithSelf(
+                peers.select(context.members, id -> !left.contains(id) && !outages.wasSilent(id)));
+        NodeSet absent = peers.select(left, id -> !context.members.contains(id));
+        absent.addAll(silent);
+        for (int i = 0; i < absent.size(); i++) {
+            int nodeId = absent.get(i);
+            readmission.separated(nodeId, stayedQuorate, silent.contains(nodeId) && !peers.hadPlannedOutage(nodeId));
+        }
         if (!peers.isMajority(lost)) {
             for (int i = 0; i < silent.size(); i++) {
-                evicted(silent.get(i), lostMembers.contains(silent.get(i)));
+                logEviction(silent.get(i), lostMembers.contains(silent.get(i)));
             }
-            return false;
+        } else if (!isLogged) {
+            faults.add(
+                    context.nodeId,
+                    Kind.ISOLATED,
+                    "was separated from " + FaultLog.nodes(lost) + ": " + cause(lost, silent));
         }
-        if (quarantine.isActive() || lost.allMatch(this::hasExited)) {
-            return false;
-        }
-        absent.toList().forEach(readmission::separated);
-        boolean isPlanned = !peers.isMajority(peers.select(lost, id -> !peers.hadPlannedOutage(id)));
-        faults.add(
-                context.nodeId,
-                Kind.ISOLATED,
-                "was separated from " + FaultLog.nodes(lost) + ": " + cause(silent, isPlanned));
-        if (!isPlanned) {
-            quarantine.separated(
-                    lost, !peers.select(silent, this::isLegacyAndBack).isEmpty());
-        }
-        return true;
     }
 
-    private boolean isLegacyAndBack(int nodeId) {
-        return peers.isLegacy(nodeId) && outages.hasEnded(nodeId);
-    }
-
-    private String cause(NodeSet silent, boolean isPlanned) {
-        if (isPlanned) {
+    private String cause(NodeSet lost, NodeSet silent) {
+        if (!peers.isMajority(peers.select(lost, id -> !peers.hadPlannedOutage(id)))) {
             return "a disabled link or a missing provider kept them apart";
         }
         return silent.isEmpty()
@@ -61,11 +54,7 @@ record Departures(
                 : "node " + Integer.toUnsignedString(silent.get(0)) + " " + silence(silent.get(0));
     }
 
-    private boolean hasExited(int nodeId) {
-        return !outages.wasSilent(nodeId) && !peers.isReachable(nodeId);
-    }
-
-    private void evicted(int nodeId, boolean wasMember) {
+    private void logEviction(int nodeId, boolean wasMember) {
         NodeSet observers = detector.reportingSilence(
                 context.members, nodeId, peers.timing().responsiveNanos());
         faults.add(
@@ -74,11 +63,6 @@ record Departures(
                 (wasMember ? "was removed from the ring: it " : "failed to join the ring: it ")
                         + silence(nodeId)
                         + (observers.isEmpty() ? "" : ", as confirmed by " + FaultLog.nodes(observers)));
-        if (!peers.isLegacy(nodeId)) {
-            readmission.separated(nodeId);
-        } else if (!peers.hadPlannedOutage(nodeId)) {
-            legacyQuarantine.evicted(nodeId, outages.hasEnded(nodeId));
-        }
     }
 
     private String silence(int nodeId) {

@@ -1,19 +1,18 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.knet.Connectivity;
+import carousel.api.knet.PeerKind;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.FailoverStatus.Mode;
-import carousel.api.totem.QuarantinedNode;
-import carousel.api.totem.QuarantinedNode.Reason;
+import carousel.api.totem.NodeFault.Kind;
 import carousel.api.totem.RingState;
+import carousel.api.totem.Votes.Rule;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.RingStates;
 import carousel.totem.internal.membership.GatherReason;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -22,6 +21,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Failover {
     private static final int VISITS_TO_SETTLE = 2;
+
+    /** A node that leaves because of packet loss repeats its leave message, so that each member is likely to get it. */
+    private static final int LEAVE_MESSAGES = 16;
+
     private static final int RELAXED_CHECK_FACTOR = 4;
 
     private final RingContext context;
@@ -31,8 +34,6 @@ public final class Failover {
     private final FailureDetector detector;
     private final PathQuality quality;
     private final Quarantine quarantine;
-    private final QuarantinedPeers quarantinedPeers;
-    private final LegacyQuarantine legacyQuarantine;
     private final Readmission readmission;
     private final Outages outages;
     private final Departures departures;
@@ -41,22 +42,20 @@ public final class Failover {
     private final Activity activity;
     private FailoverTiming activeTiming = FailoverTiming.of(FailoverSettings.OFF);
 
-    /** Whether all members support fast eviction (protocol rule U-1). */
-    private boolean isFast;
+    /** Whether every member probes its peers when the token is late, so that the token can serve as a heartbeat. */
+    private boolean isTokenHeartbeat;
 
     /** How many more token visits it takes until every member has installed the current ring (protocol rule U-8). */
     private int visitsUntilSettled;
 
     private boolean isTokenLate;
-    private long tokenSentNanos;
     private boolean isMessageStuck;
-    private long progressAtNanos;
 
     /** Set if the quorum service reports the installed ring as not quorate, even if it has a majority of the votes. */
     private boolean isQuorumDenied;
 
-    /** Set if this node must form a single-node ring at the next {@link #check}. */
-    private boolean mustWithdraw;
+    /** Set from the moment that this node leaves a ring because of its paths, until it is in a ring with others again. */
+    private boolean hasLeftForItsPaths;
 
     private long checkedNanos;
 
@@ -73,15 +72,11 @@ public final class Failover {
         detector = new FailureDetector(context, peers);
         quality = new PathQuality(context, peers);
         quarantine = new Quarantine(context, peers, faults);
-        quarantinedPeers = new QuarantinedPeers(peers, faults);
-        legacyQuarantine = new LegacyQuarantine(context, peers);
         readmission = new Readmission(context, peers);
         outages = new Outages(context, peers);
-        departures =
-                new Departures(context, peers, faults, detector, outages, readmission, quarantine, legacyQuarantine);
+        departures = new Departures(context, peers, faults, detector, outages, readmission);
         timer = context.newTimer(() -> peers.withCachedNotes(this::check));
-        tokenSentNanos = context.loop.nanoTime();
-        activity = new Activity(tokenSentNanos);
+        activity = new Activity(context.loop.nanoTime());
     }
 
     public void configure(FailoverSettings settings) {
@@ -91,12 +86,11 @@ public final class Failover {
         published = RingNote.NONE;
         if (!settings.enabled()) {
             timer.cancel();
-            isFast = false;
+            isTokenHeartbeat = false;
             quality.reset();
             outages.clear();
-            legacyQuarantine.clear();
-            quarantine.release("adaptive failure detection was disabled");
-            context.network.confineTo(null);
+            readmission.clear();
+            quarantine.clear();
         }
         scheduleCheck();
     }
@@ -105,8 +99,49 @@ public final class Failover {
         return peers.settings().enabled();
     }
 
-    public boolean isFast() {
-        return isFast;
+    public boolean isTokenHeartbeat() {
+        return isTokenHeartbeat;
+    }
+
+    /** Returns whether a ring of these nodes evicts members without Corosync's timeouts (protocol rule U-1). */
+    public boolean allowsFastEviction(NodeSet ring) {
+        return mayShortenTimeouts() && areAllCurrent(ring);
+    }
+
+    /** Returns whether the members of the installed ring leave it by themselves when they are cut off (U-3). */
+    public boolean leavesWhenIsolated() {
+        return mayShortenTimeouts()
+                && peers.select(context.members, peers::isLegacy).isEmpty();
+    }
+
+    /** Returns whether this node's settings, its transport and the quorum rule allow fast eviction. */
+    public boolean mayShortenTimeouts() {
+        return isEnabled() && !context.votes.hasTieBreaker() && !peers.links().equals(Connectivity.NONE);
+    }
+
+    private boolean areAllCurrent(NodeSet ring) {
+        for (int i = 0; i < ring.size(); i++) {
+            if (ring.get(i) != context.nodeId && !peers.isCurrent(ring.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Considers the ring being formed too, because other members may already have installed it. */
+    private boolean isFast() {
+        return allowsFastEviction(context.members) && areAllCurrent(context.newMembers);
+    }
+
+    /** Returns whether a member may be a Carousel node of an earlier release. */
+    public boolean hasOlderMember() {
+        return !peers.select(context.members, id -> !peers.isCurrent(id) && isCarousel(id))
+                .isEmpty();
+    }
+
+    private boolean isCarousel(int nodeId) {
+        PeerKind kind = peers.links().kind(nodeId);
+        return kind == PeerKind.CAROUSEL || kind == PeerKind.OLDER_CAROUSEL;
     }
 
     public boolean isLegacy(int nodeId) {
@@ -123,17 +158,18 @@ public final class Failover {
     }
 
     /**
-     * Returns how long an idle ring holds the token. With fast eviction the time is capped, because a late token is
+     * Returns how long an idle ring holds the token. With probes the time is capped, because a late token is
      * what starts failure detection.
      */
     public long holdNanos(long rotationNanos) {
         long configured = TimeUnit.MILLISECONDS.toNanos(context.settings.holdMillis());
-        return isFast ? Math.min(configured, timing(activity.mustHoldBriefly()).holdNanos(rotationNanos)) : configured;
+        return isTokenHeartbeat
+                ? Math.min(configured, timing(activity.mustHoldBriefly()).holdNanos(rotationNanos))
+                : configured;
     }
 
     /** Records that this node has forwarded a token, or has released the one that it held. */
-    public void tokenSent(long nowNanos) {
-        tokenSentNanos = nowNanos;
+    public void tokenSent() {
         isTokenLate = false;
     }
 
@@ -152,11 +188,11 @@ public final class Failover {
     public void visited(boolean isMessageStuck, long nowNanos) {
         activity.visited(context.ringWindow.highSeq(), nowNanos);
         visitsUntilSettled = Math.max(0, visitsUntilSettled - 1);
-        if (!isMessageStuck) {
-            progressAtNanos = nowNanos;
-        } else if (isEnabled()) {
+        if (isMessageStuck) {
             probePaths();
             scheduleCheck();
+        } else if (states.is(RingState.OPERATIONAL) && !context.waitingForTransition) {
+            quality.reset();
         }
         this.isMessageStuck = isMessageStuck;
     }
@@ -183,29 +219,21 @@ public final class Failover {
         checkedNanos = nowNanos;
         // Start the timer first, so that a scheduleCheck() call during this check does not reset steadySinceNanos.
         timer.start(timing().checkNanos());
-        peers.refresh(isMessageStuck && nowNanos - progressAtNanos > timing().lateNanos());
-        boolean wasPaused = elapsedNanos > timing().checkNanos() + timing().steadyNanos();
-        if (wasPaused) {
-            steadySinceNanos = nowNanos;
-        } else {
-            quality.update(elapsedNanos);
+        if (elapsedNanos > timing().checkNanos() + timing().steadyNanos()) {
+            steadySinceNanos = nowNanos; // this node was paused
         }
-        isFast = legacyMembers().isEmpty();
-        quarantinedPeers.requestedReleases().toList().forEach(this::releaseByAdministrator);
-        legacyQuarantine.update(wasPaused ? 0 : elapsedNanos, hasMajority());
-        quarantinedPeers.update(legacyQuarantine.excluded());
-        if (!quarantine.isActive()) {
-            context.network.confineTo(legacyQuarantine.recipients());
-        }
-        updateQuarantine(elapsedNanos > timing().tokenNanos() / 2);
+        isTokenHeartbeat = hasNoLegacyMember();
+        quality.update(isStalled() || isMessageStuck);
+        readReleases();
+        updateQuarantine();
         updateMembership(nowNanos);
         publish();
-        if (isStalled() || isMessageStuck || quarantine.isActive() || quality.isBadNow() || legacyQuarantine.isBusy()) {
+        if (isStalled() || isMessageStuck || readmission.needsProbes()) {
             probePaths();
-        } else if (!published.wantsNotes() && !areNotesWanted() && areMembersResponsive()) {
-            // Only the memory of a pause or a bad path can remain. Frequent checks would add to the load of a busy
-            // host.
-            if (published.isDegraded()) {
+        } else if (areMembersResponsive()) {
+            if (quality.isBadNow()
+                    || !published.requests().isEmpty()
+                    || !quarantine.list().isEmpty()) {
                 timer.start(RELAXED_CHECK_FACTOR * timing().checkNanos());
             } else {
                 timer.cancel();
@@ -213,9 +241,15 @@ public final class Failover {
         }
     }
 
-    private boolean areNotesWanted() {
-        return !peers.select(id -> peers.isReachable(id) && peers.note(id).wantsNotes())
-                .isEmpty();
+    /** Passes on the statements of nodes that have discarded this node's promises (protocol rule O-6). */
+    private void readReleases() {
+        for (int i = 0; i < context.members.size(); i++) {
+            RingNote note = peers.note(context.members.get(i));
+            if (note.hasDiscardedPromises()) {
+                // The node can hold promises from the members of its new ring.
+                states.leaseKeeper().released(context.members.get(i), note.ringSequence() - 1);
+            }
+        }
     }
 
     private boolean isStalled() {
@@ -226,34 +260,22 @@ public final class Failover {
         return peers.select(context.members, id -> !peers.isResponsive(id)).isEmpty();
     }
 
-    /**
-     * Returns the legacy nodes (those with Corosync's timing) in the current ring and in the ring being formed. The new
-     * ring counts too, because other members may already have installed it.
-     */
-    private NodeSet legacyMembers() {
-        NodeSet legacy = peers.select(context.members, peers::isLegacy);
-        legacy.addAll(peers.select(context.newMembers, peers::isLegacy));
-        return legacy;
+    private boolean hasNoLegacyMember() {
+        return peers.select(context.members, peers::isLegacy).isEmpty()
+                && peers.select(context.newMembers, peers::isLegacy).isEmpty();
     }
 
-    private void updateQuarantine(boolean wasPaused) {
-        if (quarantine.isActive()) {
-            quality.reset();
-            quarantine.update(wasPaused);
-        } else if (!quarantine.holdDown().isOverridden()
-                && quality.isAtFault()
-                && quarantine.isAllowed(context.members)) {
-            if (context.members.size() > 1) {
-                states.gathering().sendLeave();
-            }
-            quarantine.degraded(quality.isSlow() ? Reason.SLOW : Reason.FLAPPING, quality.evidence());
-            mustWithdraw = true;
-        }
+    private void updateQuarantine() {
+        quarantine.requestedReleases().toList().forEach(readmission::forget);
+        // A daemon or an older node would bring a quarantined node back into the ring.
+        readmission.update(peers.settings().quarantineMillis() > 0
+                && !isQuorumDenied
+                && peers.isMajority(context.members)
+                && areAllCurrent(context.members));
+        quarantine.update(readmission.requests());
     }
 
     private void updateMembership(long nowNanos) {
-        boolean withdraw = mustWithdraw;
-        mustWithdraw = false;
         NodeSet candidates = states.gathering().expectedMembers();
         detector.trackNewcomers(candidates);
         if (isStalled()) {
@@ -268,18 +290,18 @@ public final class Failover {
         // queue.
         long steadyNanos = nowNanos - steadySinceNanos;
         boolean isForming = states.is(RingState.COMMIT) || states.is(RingState.RECOVERY);
-        if (withdraw
-                || (!isForming && detector.isEvicted())
-                || (peers.select(context.members, peers::isLegacy).isEmpty()
-                        && steadyNanos >= 2 * timing().checkNanos()
-                        && isIsolated(candidates))) {
+        if ((!isForming && detector.isEvicted())
+                || (leavesWhenIsolated() && steadyNanos >= 2 * timing().checkNanos() && isIsolated(candidates))) {
             states.withdraw();
             return;
         }
-        NodeSet failed = quarantine.isActive() ? new NodeSet() : detector.withdrawn(candidates);
-        failed.addAll(peers.select(candidates, id -> isExcluded(id) && !context.members.contains(id)));
-        if (failed.isEmpty() && isFast && isStalled() && steadyNanos >= timing().steadyNanos()) {
-            failed = detector.failed(candidates, isTokenOverdue(0));
+        if (isFast() && peers.settings().quarantineMillis() > 0 && quality.isAtFault()) {
+            leaveForItsPaths();
+            return;
+        }
+        NodeSet failed = detector.withdrawn(candidates);
+        if (failed.isEmpty() && isFast() && isStalled() && steadyNanos >= timing().steadyNanos()) {
+            failed = detector.failed(candidates);
         }
         if (!failed.isEmpty()) {
             states.gathering().fail(failed, GatherReason.MEMBERS_UNRESPONSIVE);
@@ -294,16 +316,14 @@ public final class Failover {
         return !isAboutToInstall && detector.isIsolated();
     }
 
-    /**
-     * Returns whether the token has been missing long enough to evict a member. The wait lets a member that was cut off
-     * while it held the token notice its isolation and give up quorum.
-     *
-     * @param leadNanos how much earlier to return true, to allow for the delay in publishing the result to the peers
-     */
-    private boolean isTokenOverdue(long leadNanos) {
-        long idleNanos =
-                timing(activity.doOthersExpectTokenSoon(tokenSentNanos)).idleNanos();
-        return isStalled() && checkedNanos + leadNanos - tokenSentNanos >= idleNanos + timing().evictionNanos();
+    private void leaveForItsPaths() {
+        faults.add(context.nodeId, Kind.ISOLATED, "leaves the ring: " + quality.evidence());
+        hasLeftForItsPaths = true;
+        quality.reset();
+        for (int i = 0; i < LEAVE_MESSAGES; i++) {
+            states.gathering().sendLeave();
+        }
+        states.withdraw();
     }
 
     private boolean hasMajority() {
@@ -311,19 +331,20 @@ public final class Failover {
     }
 
     private void publish() {
+        boolean isLeased = states.leaseKeeper().lease().isRequired();
         RingNote note = new RingNote(
-                isFast,
-                isTokenOverdue(timing().lateNanos()),
+                isFast() && (isLeased || context.votes.rule() != Rule.MAJORITY),
                 hasMajority(),
-                quality.isDegraded(),
-                quality.wantsNotes() || legacyQuarantine.wantsNotes(),
-                areNotesWanted() && Math.floorMod(checkedNanos / timing().lateNanos(), 2) == 0,
+                quality.isBadNow(),
+                states.leaseKeeper().hasDiscarded(),
+                hasLeftForItsPaths,
                 context.installedRingId.sequence(),
                 peers.settings().evictionMillis(),
-                quarantine.holdDown().reason(),
-                quarantine.holdDown().remainingSeconds(),
-                quarantinedPeers.releases(),
-                legacyQuarantine.accusations());
+                states.leaseKeeper().processId(),
+                quarantine.releases(),
+                readmission.requests(),
+                null,
+                0);
         if (!note.equals(published)) {
             peers.links().publish(note.encode());
         }
@@ -333,44 +354,45 @@ public final class Failover {
     /**
      * Records why members left, after a new ring was installed.
      *
-     * @param lost the members of the previous ring that left without a leave message
+     * @param left the members of the previous ring that did not move to this one together with this node
+     * @param lost those of them that sent no leave message
      */
-    public void installed(NodeSet lost) {
+    public void installed(NodeSet left, NodeSet lost) {
         if (!isEnabled()) {
             return;
         }
         isQuorumDenied = false;
         visitsUntilSettled = context.members.size() > 1 ? VISITS_TO_SETTLE : 0;
-        isFast = legacyMembers().isEmpty();
+        isTokenHeartbeat = hasNoLegacyMember();
         readmission.installed();
-        if (departures.record(lost)) {
-            quality.reset();
-        }
+        departures.record(left, lost, hasLeftForItsPaths);
+        hasLeftForItsPaths &= !peers.isMajority(context.members);
         outages.clear();
         publish();
         scheduleCheck();
     }
 
-    /**
-     * Returns whether a node is a quarantined legacy node (one with Corosync's timing). Its datagrams must be ignored
-     * (protocol rule Q-7).
-     */
-    public boolean isExcluded(int nodeId) {
-        return legacyQuarantine.isExcluded(nodeId);
+    /** Returns whether a node of another ring may be added to the candidates for the next ring. */
+    public boolean admits(int nodeId) {
+        return admits(nodeId, false);
     }
 
-    /** Returns whether a node may be added to the candidates for the next ring. */
-    public boolean admits(int nodeId) {
-        if (quarantine.isActive() || isSettling()) {
+    /** @param isInvitation whether the node's ring already lists this node as a candidate */
+    private boolean admits(int nodeId, boolean isInvitation) {
+        if (isSettling() || quarantine.contains(nodeId)) {
             return false;
         }
-        // If neither this ring nor the other node's ring has a majority, they merge without any check.
+        // A majority that has admitted this node waits for it. Two rings without a majority merge without any check.
         if (!isEnabled()
-                || !(published.hasMajority() || peers.note(nodeId).hasMajority())
-                || (!peers.note(nodeId).isQuarantined() && readmission.admits(nodeId))) {
+                || (!published.hasMajority()
+                        && (isInvitation || !peers.note(nodeId).hasMajority()))) {
+            return isInvitation || !quarantine.contains(context.nodeId);
+        }
+        if (!quarantine.contains(context.nodeId) && readmission.admits(nodeId)) {
             return true;
         }
         probePaths();
+        scheduleCheck();
         return false;
     }
 
@@ -382,27 +404,10 @@ public final class Failover {
         return isEnabled() && visitsUntilSettled > 0 && states.is(RingState.OPERATIONAL);
     }
 
-    /**
-     * Returns whether a join message may be processed. While this node is quarantined, it ignores join messages from
-     * other rings unless those rings need its vote for quorum (protocol rules Q-4, Q-5).
-     */
+    /** Returns whether a join message may be processed (protocol rules U-5, U-6, U-8, Q-4). */
     public boolean admitsJoin(int sender, boolean isCandidate, NodeSet proc, NodeSet failed) {
-        if (!quarantine.isActive()) {
-            return isCandidate || (!isBusyEvicting(proc, failed) && admits(sender));
-        }
-        if (sender == context.nodeId || (isCandidate && context.members.containsAll(proc))) {
-            return context.members.containsAll(proc);
-        }
-        NodeSet proposed = peers.select(proc, id -> !failed.contains(id));
-        if (quarantine.isNeededFor(proposed)) {
-            quarantine.release("the other nodes need its vote for quorum");
-            publish();
-            return !isBusyEvicting(proc, failed);
-        }
-        // If the sender is a candidate for this node's next ring, it is merging with a ring that this quarantined node
-        // must not join. This node then forms a ring of its own.
-        mustWithdraw |= isCandidate;
-        return false;
+        boolean isInvitation = proc.contains(context.nodeId) && !failed.contains(context.nodeId);
+        return isCandidate || (!isBusyEvicting(proc, failed) && admits(sender, isInvitation));
     }
 
     /**
@@ -416,21 +421,15 @@ public final class Failover {
 
     /**
      * Returns the candidates plus the reachable quarantined nodes, if the candidates need those nodes to reach a
-     * majority. In that case it also lifts the quarantine of nodes with Corosync's timing. Otherwise returns an empty
-     * set (protocol rule Q-4).
+     * majority. Otherwise returns an empty set (protocol rule Q-5).
      */
     public NodeSet neededFor(NodeSet candidates) {
-        if (!isEnabled() || quarantine.isActive() || peers.isMajority(candidates)) {
+        if (!isEnabled() || !peers.isMajority(context.members) || peers.isMajority(candidates)) {
             return new NodeSet();
         }
-        NodeSet invited =
-                peers.select(id -> (peers.note(id).isQuarantined() || isExcluded(id)) && peers.isReachable(id));
+        NodeSet invited = peers.select(id -> quarantine.contains(id) && peers.isReachable(id));
         invited.addAll(candidates);
-        if (!peers.isMajority(invited)) {
-            return new NodeSet();
-        }
-        legacyQuarantine.clear();
-        return invited;
+        return peers.isMajority(invited) ? invited : new NodeSet();
     }
 
     /**
@@ -444,64 +443,39 @@ public final class Failover {
                 && proc.contains(context.nodeId)
                 && !peers.isMajority(context.members)
                 && peers.isMajorityWithSelf(peers.select(proc, id -> !failed.contains(id)));
-        return peers.select(failed, id -> isTrusted && (!context.members.contains(id) || isExcluded(id)));
+        return peers.select(failed, id -> isTrusted && !context.members.contains(id));
     }
 
-    /**
-     * Records whether the quorum service considers the installed ring quorate. If it does, this node's quarantine ends.
-     */
+    /** Records whether the quorum service counts enough votes in the installed ring. */
     public void setQuorate(boolean quorate) {
         isQuorumDenied = !quorate;
-        if (quorate && states.is(RingState.OPERATIONAL)) {
-            quarantine.release("its ring is quorate");
-        }
         scheduleCheck();
     }
 
     /** Ends a node's quarantine at an administrator's request. Returns false if the node is not quarantined. */
     public boolean release(int nodeId) {
         scheduleCheck();
-        if (nodeId != context.nodeId) {
-            return isEnabled() && quarantinedPeers.release(nodeId);
-        }
-        if (!quarantine.isActive()) {
-            return false;
-        }
-        quarantine.releaseByAdministrator();
-        publish();
-        return true;
-    }
-
-    private void releaseByAdministrator(int nodeId) {
-        if (nodeId == context.nodeId) {
-            quarantine.releaseByAdministrator();
-        } else {
-            legacyQuarantine.release(nodeId);
-        }
+        return quarantine.release(nodeId);
     }
 
     public FailoverStatus status() {
-        List<Integer> legacy = isEnabled() ? legacyMembers().toList() : List.of();
-        Mode adaptiveMode = legacy.isEmpty() ? Mode.FAST : Mode.MIXED;
-        Mode mode = isEnabled() ? adaptiveMode : Mode.COROSYNC;
-        long corosyncMillis = context.settings.tokenMillis() + context.settings.consensusMillis();
-        List<QuarantinedNode> quarantined = new ArrayList<>(isEnabled() ? quarantinedPeers.list() : List.of());
-        Reason reason = quarantine.holdDown().reason();
-        if (reason != null) {
-            quarantined.add(new QuarantinedNode(
-                    context.nodeId,
-                    reason,
-                    TimeUnit.SECONDS.toMillis(quarantine.holdDown().remainingSeconds())));
-            quarantined.sort(Comparator.comparingInt(QuarantinedNode::nodeId));
+        NodeSet older = new NodeSet();
+        if (mayShortenTimeouts()) {
+            older.addAll(peers.select(context.members, id -> !peers.isCurrent(id)));
+            older.addAll(peers.select(context.newMembers, id -> !peers.isCurrent(id)));
         }
+        Mode adaptiveMode = older.isEmpty() ? Mode.FAST : Mode.MIXED;
+        Mode mode = mayShortenTimeouts() ? adaptiveMode : Mode.COROSYNC;
+        long corosyncMillis = context.settings.tokenMillis() + context.settings.consensusMillis();
         return new FailoverStatus(
                 mode,
                 mode == Mode.FAST ? Math.min(peers.settings().evictionMillis(), corosyncMillis) : corosyncMillis,
-                legacy,
-                List.copyOf(quarantined),
+                older.toList(),
+                quarantine.list(),
                 faults.recent(),
                 faults.counts(),
                 context.statistics.tokenRetransmits,
-                context.departureLog.recent(context.loop.nanoTime()));
+                context.departureLog.recent(context.loop.nanoTime()),
+                states.leaseKeeper().lease().times());
     }
 }

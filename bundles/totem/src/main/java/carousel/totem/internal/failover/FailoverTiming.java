@@ -1,5 +1,6 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.knet.HeartbeatUser;
 import carousel.api.totem.FailoverSettings;
 import java.util.concurrent.TimeUnit;
 
@@ -13,6 +14,9 @@ import java.util.concurrent.TimeUnit;
  */
 public record FailoverTiming(long tokenNanos, long evictionNanos, boolean isActive) {
     private static final long MILLISECOND = 1_000_000;
+
+    /** The share of a promise that its holder counts. Each of two clocks may be 1 % off, in opposite directions. */
+    private static final long COUNTED_PERCENT = 98;
 
     static FailoverTiming of(FailoverSettings settings) {
         return new FailoverTiming(
@@ -53,6 +57,32 @@ public record FailoverTiming(long tokenNanos, long evictionNanos, boolean isActi
                 14 * MILLISECOND, Math.min(idleNanos() * 8 / 10 - 10 * MILLISECOND, idleNanos() - 2 * rotationNanos));
     }
 
+    /**
+     * Returns the silence at which a member is evicted (3150 ms). A node that returns just before the eviction time
+     * answers only the next probe, which can be 100 ms later.
+     */
+    public long silenceNanos() {
+        return evictionNanos + Math.max(tokenNanos / 20, 120 * MILLISECOND);
+    }
+
+    /** Returns the interval at which the lease is renewed (600 ms). It is a whole number of heartbeats. */
+    public long renewalNanos() {
+        return Math.max(1, tokenNanos / 5 / HeartbeatUser.HEARTBEAT_NANOS) * HeartbeatUser.HEARTBEAT_NANOS;
+    }
+
+    /**
+     * Returns the longest promise (3827 ms). Even just before its renewal, the lease then outlasts every interruption
+     * that does not lead to an eviction.
+     */
+    public long promiseNanos() {
+        return (silenceNanos() + renewalNanos()) / COUNTED_PERCENT * 100;
+    }
+
+    /** Returns how much of a promise its holder may count. */
+    public static long withoutDrift(long promiseNanos) {
+        return promiseNanos / 100 * COUNTED_PERCENT;
+    }
+
     /** Returns how long this node must run without a pause before it may declare a peer failed (300 ms). */
     long steadyNanos() {
         return tokenNanos / 10;
@@ -66,16 +96,6 @@ public record FailoverTiming(long tokenNanos, long evictionNanos, boolean isActi
     /** Returns the round-trip time above which a path is slow (500 ms, also for shorter token timeouts). */
     long slowNanos() {
         return Math.max(tokenNanos / 6, 500 * MILLISECOND);
-    }
-
-    /** Returns how long the nodes of a minority get to agree on a ring before each forms its own (500 ms). */
-    long graceNanos() {
-        return tokenNanos / 6;
-    }
-
-    /** Returns how long after a pause of its process a node does not count as a witness against other nodes (9 s). */
-    long pauseMemoryNanos() {
-        return 3 * tokenNanos;
     }
 
     /** Returns how long a node's failure is remembered when deciding whether to quarantine that node (2 minutes). */

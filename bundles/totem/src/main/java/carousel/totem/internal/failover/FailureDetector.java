@@ -40,31 +40,20 @@ final class FailureDetector {
     }
 
     /**
-     * Returns the candidates to evict now: either all unresponsive ones or none (protocol rule U-2). Evicting only some
-     * would be unsafe, because an unresponsive member may still be running. If it were not evicted, it would adopt this
-     * node's list of failed nodes, and so drop nodes that it can still reach.
+     * Returns the candidates to evict now: either all unresponsive ones or none (protocol rule U-2). An unresponsive
+     * member may still be running. If it were not evicted too, it would adopt this node's list of failed nodes, and so
+     * drop nodes that it can still reach.
      */
-    NodeSet failed(NodeSet candidates, boolean isTokenOverdue) {
+    NodeSet failed(NodeSet candidates) {
         NodeSet suspects =
                 peers.select(candidates, id -> !peers.isLegacy(id) && !peers.isResponsive(id) && !isNewcomer(id));
         if (suspects.isEmpty()) {
             return suspects;
         }
         NodeSet observers = peers.select(context.members, id -> candidates.contains(id) && !suspects.contains(id));
-        // If this node is in a minority, it may evict immediately. Otherwise it waits until the unresponsive members
-        // have had time to give up quorum.
-        boolean isMinority = peers.isMajority(peers.select(context.members, suspects::contains));
-        // With a tie-breaker, a partition without a majority can become quorate, possibly before the other partition
-        // has given up quorum. So only a majority may evict before Corosync's timeouts expire.
-        boolean isUndecided =
-                peers.settings().hasTieBreaker() && context.members.size() > 2 && !peers.isMajorityWithSelf(observers);
-        boolean mayEvict = isMinority
-                || suspects.allMatch(id -> !context.members.contains(id))
-                || (isTokenOverdue
-                        && !isUndecided
-                        && observers.allMatch(id -> peers.note(id).isTokenOverdue())
-                        && suspects.allMatch(id ->
-                                !context.members.contains(id) || peers.note(id).isFast()));
+        // A member that still uses Corosync's timers has no lease, and must get their time to give up quorum.
+        boolean mayEvict = suspects.allMatch(
+                id -> !context.members.contains(id) || peers.note(id).isFast());
         // A non-member may belong to the ring of other candidates, which would adopt the accusation. So they must
         // confirm its silence too.
         NodeSet others = peers.select(candidates, id -> !suspects.contains(id));
@@ -101,26 +90,17 @@ final class FailureDetector {
                 && links.reportedUnansweredNanos(observer, nodeId) >= nanos;
     }
 
-    /**
-     * Returns the longer of this node's and the peer's eviction time, plus a margin for the delay of the first probe.
-     */
+    /** Returns the silence at which a peer is evicted. It is longer if the peer has a longer eviction time. */
     private long evictionNanos(int nodeId) {
         long theirs = TimeUnit.MILLISECONDS.toNanos(peers.note(nodeId).evictionMillis());
-        return Math.max(peers.timing().evictionNanos(), theirs) + peers.timing().checkNanos();
+        return peers.timing().silenceNanos()
+                + Math.max(0, theirs - peers.timing().evictionNanos());
     }
 
-    /**
-     * Returns whether a majority has been silent for so long that it may have evicted this node (protocol rule U-3). If
-     * some members still respond, allows extra time to form a ring with them.
-     */
+    /** Returns whether a majority has been silent for so long that it may evict this node (protocol rule U-3). */
     boolean isIsolated() {
-        boolean isAlone = peers.select(context.members, peers::isResponsive).isEmpty();
-        long graceNanos = peers.timing().graceNanos();
-        Connectivity links = peers.links();
-        return peers.isMajority(peers.select(
-                context.members,
-                id -> (isAlone && links.unansweredNanos(id) >= evictionNanos(id))
-                        || links.unansweredWallNanos(id) >= evictionNanos(id) + graceNanos));
+        return peers.isMajority(
+                peers.select(context.members, id -> peers.links().unansweredNanos(id) >= evictionNanos(id)));
     }
 
     /** Returns whether a member reports that it has formed a majority ring without this node (protocol rule U-4). */
@@ -131,18 +111,16 @@ final class FailureDetector {
     }
 
     /**
-     * Returns the candidates that will not join the next ring: they are quarantined, or they have left this ring and
-     * the path to them is unhealthy. Returns an empty set unless the other candidates are a majority (protocol rule
-     * Q-5).
+     * Returns the members that have left this ring and will not return soon, because of their paths. Returns an empty
+     * set unless the other candidates are a majority (protocol rule U-4).
      */
     NodeSet withdrawn(NodeSet candidates) {
         NodeSet withdrawn = peers.select(
                 candidates,
                 id -> context.members.contains(id)
-                        ? hasLeft(id)
-                                && (peers.note(id).isQuarantined()
-                                        || (!peers.note(id).hasMajority() && !peers.isHealthy(id)))
-                        : peers.note(id).isQuarantined());
+                        && hasLeft(id)
+                        && !peers.note(id).hasMajority()
+                        && (peers.note(id).hasLeftForItsPaths() || !peers.isHealthy(id)));
         boolean areDispensable = peers.isMajorityWithSelf(
                 peers.select(candidates, id -> !withdrawn.contains(id) && peers.isResponsive(id)));
         return areDispensable ? withdrawn : new NodeSet();

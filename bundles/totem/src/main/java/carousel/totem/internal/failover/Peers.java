@@ -11,30 +11,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Interprets the link layer's measurements of the other nodes, and counts their votes. */
+/** Interprets the link layer's measurements of the other nodes. */
 final class Peers {
     /**
      * The percentage of lost round trips at which fast retransmission can no longer compensate for the loss. It equals
      * about 45 % loss in each direction.
      */
-    static final int MAX_LOSS_PERCENT = 70;
+    private static final int MAX_LOSS_PERCENT = 70;
 
-    /**
-     * A path that loses at least this percentage of round trips is unhealthy. Such loss delays the ring if a node with
-     * Corosync's timing retransmits the token late.
-     */
+    /** A path that loses at least this percentage of round trips is unhealthy. */
     private static final int MAX_HEALTHY_LOSS_PERCENT = 28;
 
-    /** The percentage of lost round trips that explains why a fragmented message never arrives whole. */
-    private static final int MAX_STUCK_LOSS_PERCENT = 20;
-
     private final RingContext context;
-    private final NodeSet configured = new NodeSet();
     private FailoverSettings settings = FailoverSettings.OFF;
     private FailoverTiming timing = FailoverTiming.of(settings);
-
-    private boolean hasLegacyPeer;
-    private boolean isMessageStuck;
 
     /** The peers' decoded status notes, by node id. Null except during {@link #withCachedNotes}. */
     private @Nullable Map<Integer, RingNote> cachedNotes;
@@ -46,14 +36,6 @@ final class Peers {
     void configure(FailoverSettings next) {
         settings = next;
         timing = FailoverTiming.of(next);
-        configured.clear();
-        next.votes().keySet().forEach(configured::add);
-    }
-
-    /** Updates the ring-wide conditions that {@link #isSlow} depends on. Call it before each failure check. */
-    void refresh(boolean messageStuck) {
-        isMessageStuck = messageStuck;
-        hasLegacyPeer = !select(id -> isLegacy(id) && isReachable(id)).isEmpty();
     }
 
     FailoverSettings settings() {
@@ -62,11 +44,6 @@ final class Peers {
 
     FailoverTiming timing() {
         return timing;
-    }
-
-    /** Returns whether quarantine is configured and paths are measured. Without measurements it could never end. */
-    boolean isQuarantineEnabled() {
-        return settings.quarantineMillis() > 0 && !links().equals(Connectivity.NONE);
     }
 
     Connectivity links() {
@@ -86,7 +63,7 @@ final class Peers {
 
     /** Returns the matching configured nodes, without this node. */
     NodeSet select(IntPredicate condition) {
-        return select(configured, condition);
+        return select(context.configuredNodes, condition);
     }
 
     /**
@@ -118,15 +95,17 @@ final class Peers {
         return !links().isCapable(nodeId);
     }
 
+    /** Returns whether the node runs a release with the lease, and has adaptive failure detection. */
+    boolean isCurrent(int nodeId) {
+        return links().hasHeartbeatUser(nodeId);
+    }
+
     /** Returns whether the node answers probes promptly, that is, within {@link FailoverTiming#responsiveNanos}. */
     boolean isResponsive(int nodeId) {
         return links().unansweredNanos(nodeId) < timing.responsiveNanos();
     }
 
-    /**
-     * Returns whether the node has not answered probes for a long time. If only its process had exited, the link layer
-     * would have detected that sooner.
-     */
+    /** Returns whether the node has not answered probes for so long that this explains its removal. */
     boolean isSilent(int nodeId) {
         return links().unansweredNanos(nodeId) >= 2 * timing.responsiveNanos();
     }
@@ -141,14 +120,7 @@ final class Peers {
     boolean isSlow(int nodeId) {
         return isReachable(nodeId)
                 && (links().roundTripNanos(nodeId) > timing.slowNanos()
-                        || links().lossPercent(nodeId) >= maxLossPercent());
-    }
-
-    private int maxLossPercent() {
-        if (isMessageStuck) {
-            return MAX_STUCK_LOSS_PERCENT;
-        }
-        return hasLegacyPeer ? MAX_HEALTHY_LOSS_PERCENT : MAX_LOSS_PERCENT;
+                        || links().lossPercent(nodeId) >= MAX_LOSS_PERCENT);
     }
 
     boolean isHealthy(int nodeId) {
@@ -160,19 +132,12 @@ final class Peers {
 
     /**
      * Returns whether a planned change, such as the replacement of a transport, has recently interrupted the path to a
-     * node. Neither end is then blamed for that path (protocol rule Q-8). The ring can take Corosync's token and
+     * node. Neither end is then blamed for that path (protocol rules Q-1, Q-2). The ring can take Corosync's token and
      * consensus timeouts to react to an interruption, so it counts as recent for that long.
      */
     boolean hadPlannedOutage(int nodeId) {
         return links().sincePlannedOutageNanos(nodeId)
                 < TimeUnit.MILLISECONDS.toNanos(context.settings.tokenMillis() + context.settings.consensusMillis());
-    }
-
-    /**
-     * Returns whether a ring message has been missing for a long time, which blocks the delivery of all later messages.
-     */
-    boolean isMessageStuck() {
-        return isMessageStuck;
     }
 
     String describePath(int nodeId) {
@@ -184,24 +149,11 @@ final class Peers {
     }
 
     boolean isMajority(NodeSet nodes) {
-        return 2 * votes(nodes) > settings.expectedVotes();
+        return context.votes.isMajority(nodes);
     }
 
     /** Returns whether the nodes are a majority together with this node. */
     boolean isMajorityWithSelf(NodeSet nodes) {
-        long own = nodes.contains(context.nodeId) ? 0 : votes(context.nodeId);
-        return 2 * (votes(nodes) + own) > settings.expectedVotes();
-    }
-
-    private long votes(NodeSet nodes) {
-        long sum = 0;
-        for (int i = 0; i < nodes.size(); i++) {
-            sum += votes(nodes.get(i));
-        }
-        return sum;
-    }
-
-    private int votes(int nodeId) {
-        return settings.votes().getOrDefault(nodeId, 0);
+        return context.votes.isMajorityWith(context.nodeId, nodes);
     }
 }

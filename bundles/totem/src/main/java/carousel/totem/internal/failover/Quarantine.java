@@ -1,164 +1,144 @@
 package carousel.totem.internal.failover;
 
 import carousel.api.totem.NodeFault.Kind;
+import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Manages this node's own quarantine (protocol rules Q-1 to Q-6). An unstable node keeps itself out of the ring, so the
- * other nodes need not agree on it, and a ring of Corosync daemons is protected too.
+ * Decides from all nodes' requests which nodes are quarantined, and relays releases (protocol rules Q-4, Q-6). A node is
+ * quarantined while reachable nodes with a majority of the votes request it, so it is never kept out of a ring that
+ * needs its vote.
  */
 final class Quarantine {
     private final RingContext context;
     private final Peers peers;
     private final FaultLog faults;
-    private final HoldDown holdDown;
 
-    /** The last time at which the other nodes did not need this node's vote for quorum. */
-    private long dispensableAtNanos;
+    /** The nodes that an administrator of this node has released, and that are still quarantined. */
+    private final NodeSet releases = new NodeSet();
+
+    private Map<Integer, QuarantinedNode> quarantined = Map.of();
 
     Quarantine(RingContext context, Peers peers, FaultLog faults) {
         this.context = context;
         this.peers = peers;
         this.faults = faults;
-        holdDown = new HoldDown(context, peers);
     }
 
-    HoldDown holdDown() {
-        return holdDown;
-    }
-
-    boolean isActive() {
-        return holdDown.isActive();
-    }
-
-    /**
-     * Returns whether this node may enter quarantine (protocol rule Q-4).
-     *
-     * @param ring the nodes with which it has or last had a ring
-     */
-    boolean isAllowed(NodeSet ring) {
-        NodeSet others = peers.select(id -> ring.contains(id) || peers.isReachable(id));
-        return peers.isQuarantineEnabled() && !wouldBeNeededAfterAStop(others);
-    }
-
-    /**
-     * Records that this node lost contact with the majority. Enters quarantine if that has happened repeatedly within a
-     * short time (protocol rule Q-1).
-     *
-     * @param isBackWithLegacyNodes whether the outage is already over and the lost nodes include a legacy node, which
-     *     is enough for a brief quarantine (protocol rule Q-9)
-     */
-    void separated(NodeSet lost, boolean isBackWithLegacyNodes) {
-        int failures = holdDown.countFailure();
-        NodeSet ring = peers.select(id -> lost.contains(id) || context.members.contains(id));
-        if (peers.isMajority(context.members) || !isAllowed(ring)) {
-            return;
+    /** Rebuilds the list of quarantined nodes from this node's requests and its peers' notes, and logs any changes. */
+    void update(List<QuarantinedNode> ownRequests) {
+        Map<Integer, QuarantinedNode> current = new TreeMap<>(Integer::compareUnsigned);
+        Map<Integer, Long> votes = new HashMap<>();
+        count(context.nodeId, ownRequests, current, votes);
+        NodeSet reachable = peers.select(peers::isReachable);
+        for (int i = 0; i < reachable.size(); i++) {
+            count(reachable.get(i), peers.note(reachable.get(i)).requests(), current, votes);
         }
-        if (failures > 1) {
-            holdDown.start(Reason.FLAPPING);
-            entered("it lost contact with the majority " + failures + " times in quick succession");
-        } else if (isBackWithLegacyNodes) {
-            holdDown.startBriefly();
-            entered("its links have only just recovered, and another outage would stall the ring for a long time");
+        votes.forEach((nodeId, sum) -> {
+            // The notes of the other members are out of date for a moment after a node has rejoined.
+            boolean hasRejoined = context.members.contains(nodeId) && peers.isMajority(context.members);
+            if (!context.votes.isMajority(sum) || hasRejoined) {
+                current.remove(nodeId);
+            }
+        });
+        for (int i = 0; i < reachable.size(); i++) {
+            QuarantinedNode self = peers.note(reachable.get(i)).ownQuarantine(reachable.get(i));
+            if (self != null) {
+                current.put(self.nodeId(), self);
+            }
+        }
+        logChanges(current);
+        quarantined = current;
+    }
+
+    private void count(
+            int requester,
+            List<QuarantinedNode> requests,
+            Map<Integer, QuarantinedNode> current,
+            Map<Integer, Long> votes) {
+        for (QuarantinedNode request : requests) {
+            votes.merge(request.nodeId(), context.votes.of(requester), Long::sum);
+            current.merge(request.nodeId(), request, (a, b) -> a.remainingMillis() <= b.remainingMillis() ? a : b);
         }
     }
 
-    /** Enters quarantine because this node's network paths slow down the ring (protocol rule Q-2). */
-    void degraded(Reason why, String evidence) {
-        holdDown.countFailure();
-        holdDown.start(why);
-        entered(evidence);
-    }
-
-    private void entered(String evidence) {
-        dispensableAtNanos = context.loop.nanoTime();
-        context.network.confineTo(context.members);
-        faults.add(
-                context.nodeId,
-                Kind.QUARANTINED,
-                "is quarantined: " + evidence + ". It rejoins when its links have been healthy for "
-                        + holdDown.remainingSeconds() + " s");
-    }
-
-    /**
-     * Ends an active quarantine when the links have been healthy for long enough (protocol rule Q-3), or when the
-     * cluster needs this node for quorum (protocol rule Q-4).
-     *
-     * @param wasPaused whether this node was not scheduled for a long time since the previous call
-     */
-    void update(boolean wasPaused) {
-        long nowNanos = context.loop.nanoTime();
-        if (wasPaused || !peers.isMajorityWithSelf(peers.select(peers::isHealthy))) {
-            holdDown.restart();
+    private void logChanges(Map<Integer, QuarantinedNode> current) {
+        for (int nodeId : quarantined.keySet()) {
+            if (!current.containsKey(nodeId)) {
+                faults.add(
+                        nodeId,
+                        Kind.RELEASED,
+                        releases.contains(nodeId)
+                                ? "left quarantine: an administrator released it"
+                                : "left quarantine");
+                releases.remove(nodeId);
+            }
         }
-        NodeSet outside = peers.select(id -> !context.members.contains(id) && peers.isReachable(id));
-        if (!mayBeNeededBy(outside)) {
-            dispensableAtNanos = nowNanos;
-        }
-        // Wait before concluding that the others need this node for quorum. After an outage, links recover one by one,
-        // and links to Corosync daemons recover last.
-        long graceNanos = outside.allMatch(peers::isLegacy)
-                ? peers.timing().tokenNanos()
-                : peers.timing().graceNanos();
-        if (!peers.isQuarantineEnabled()) {
-            release("quarantine was disabled");
-        } else if (holdDown.remainingSeconds() == 0) {
-            release("its links have been healthy for " + FaultLog.seconds(holdDown.durationNanos()));
-        } else if (nowNanos - dispensableAtNanos >= graceNanos) {
-            release("the reachable nodes need this node's vote for quorum, or would need it if one of them stopped");
+        for (QuarantinedNode node : current.values()) {
+            if (!quarantined.containsKey(node.nodeId())) {
+                faults.add(
+                        node.nodeId(),
+                        Kind.QUARANTINED,
+                        "is quarantined: " + cause(node) + ". It rejoins when its links have been healthy for "
+                                + TimeUnit.MILLISECONDS.toSeconds(node.remainingMillis()) + " s");
+            }
         }
     }
 
-    /**
-     * Returns whether the other nodes all use Corosync's timing and have no vote to spare. When one of them stops, the
-     * rest form their new ring within milliseconds, before this node could offer its vote.
-     */
-    private boolean wouldBeNeededAfterAStop(NodeSet others) {
-        NodeSet available = peers.select(others, id -> !peers.note(id).isQuarantined());
-        return available.allMatch(peers::isLegacy)
-                && peers.isMajority(available)
-                && !available.allMatch(stopped -> peers.isMajority(peers.select(available, id -> id != stopped)));
+    private String cause(QuarantinedNode node) {
+        if (node.reason() == Reason.FLAPPING) {
+            return "it lost contact with the majority repeatedly";
+        }
+        return "its slow, lossy or broken paths delayed the ring"
+                + (node.nodeId() == context.nodeId
+                        ? ""
+                        : " (path from this node: " + peers.describePath(node.nodeId()) + ")");
     }
 
-    private boolean mayBeNeededBy(NodeSet outside) {
-        if (outside.isEmpty() || !outside.allMatch(id -> !peers.note(id).hasMajority())) {
+    boolean contains(int nodeId) {
+        return !quarantined.isEmpty() && quarantined.containsKey(nodeId);
+    }
+
+    /** Returns the quarantined nodes in ascending order of id. */
+    List<QuarantinedNode> list() {
+        return List.copyOf(quarantined.values());
+    }
+
+    /** Keeps requesting a node's release until it has left quarantine. Returns false if it is not quarantined. */
+    boolean release(int nodeId) {
+        if (!quarantined.containsKey(nodeId)) {
             return false;
         }
-        NodeSet available = peers.select(outside, id -> !peers.note(id).isQuarantined());
-        if (!available.allMatch(peers::isLegacy)) {
-            return true; // a Carousel node reports that it has no quorum
+        releases.add(nodeId);
+        return true;
+    }
+
+    /** Returns the releases of this node's administrator, as many as fit into one {@link RingNote}. */
+    List<Integer> releases() {
+        return releases.toList().subList(0, Math.min(releases.size(), RingNote.MAX_RELEASES));
+    }
+
+    /** Returns the nodes that an administrator of any node is releasing. */
+    NodeSet requestedReleases() {
+        NodeSet requested = new NodeSet();
+        requested.addAll(releases);
+        for (int nodeId : peers.select(
+                        id -> peers.links().noteAgeNanos(id) < peers.timing().responsiveNanos())
+                .toList()) {
+            peers.note(nodeId).releases().forEach(requested::add);
         }
-        // Corosync daemons do not report whether they are quorate, so calculate it from their votes.
-        NodeSet all = peers.select(id -> outside.contains(id) || context.members.contains(id));
-        return (!peers.isMajority(available) && peers.isMajorityWithSelf(all)) || wouldBeNeededAfterAStop(outside);
+        return requested;
     }
 
-    /**
-     * Returns whether the members that a join message proposes form a majority only if quarantined nodes, such as this
-     * one, are counted, or would do so if one of them stopped.
-     */
-    boolean isNeededFor(NodeSet proposed) {
-        NodeSet available = peers.select(proposed, id -> !peers.note(id).isQuarantined());
-        return (peers.isMajorityWithSelf(proposed) && !peers.isMajority(available))
-                || wouldBeNeededAfterAStop(proposed);
-    }
-
-    /** Ends the quarantine. Does nothing if there is none. */
-    void release(String why) {
-        end(false, why);
-    }
-
-    void releaseByAdministrator() {
-        end(true, "an administrator released it");
-    }
-
-    private void end(boolean byAdministrator, String why) {
-        if (isActive()) {
-            holdDown.end(byAdministrator);
-            context.network.confineTo(null);
-            faults.add(context.nodeId, Kind.RELEASED, "left quarantine: " + why);
-        }
+    void clear() {
+        logChanges(Map.of());
+        quarantined = Map.of();
     }
 }

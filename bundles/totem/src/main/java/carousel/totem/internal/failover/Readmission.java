@@ -1,48 +1,186 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.totem.QuarantinedNode;
+import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.totem.internal.RingContext;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an evicted node from rejoining the majority until the path between them works in both directions (protocol rule
- * U-5). Otherwise a node that can send but not receive would stall the ring with each datagram, until it is evicted
- * again.
+ * Remembers the nodes that this node was separated from, and judges when each may be in its ring again. The path to
+ * such a node must work in both directions (protocol rule U-5), and must have done so for {@code quarantine_time} if
+ * this node has requested its quarantine (protocol rules Q-2, Q-3).
  */
 final class Readmission {
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+    private static final class Record {
+        /** The node's process at the time of the separation. Its restart ends the record. */
+        long processId;
+
+        boolean isSeparated;
+        boolean wasEvicted;
+        long evictedNanos;
+
+        /** Whether the node left a ring that stayed quorate, so that this node may request its quarantine. */
+        boolean isJudged;
+
+        /** Why this node requests the quarantine, or null if it does not. */
+        @Nullable
+        Reason reason;
+
+        long unreachableNanos;
+        long reachableNanos;
+        long unhealthyNanos;
+    }
+
     private final RingContext context;
     private final Peers peers;
-    private final Set<Integer> separatedFrom = new HashSet<>();
-    private final Map<Integer, Long> slowSinceNanos = new HashMap<>();
+    private final Map<Integer, Record> records = new TreeMap<>();
 
     Readmission(RingContext context, Peers peers) {
         this.context = context;
         this.peers = peers;
     }
 
-    void separated(int nodeId) {
-        separatedFrom.add(nodeId);
+    /**
+     * Records that a node is no longer in this node's ring.
+     *
+     * @param stayedQuorate whether this node's ring kept its majority throughout
+     * @param isEvicted whether the node was removed for its silence, and no planned change explains that
+     */
+    void separated(int nodeId, boolean stayedQuorate, boolean isEvicted) {
+        long nowNanos = context.loop.nanoTime();
+        long processId = peers.note(nodeId).processId();
+        Record record = records.get(nodeId);
+        if (record == null || record.processId != processId) {
+            record = new Record();
+            record.processId = processId;
+            records.put(nodeId, record);
+        }
+        record.isSeparated = true;
+        record.isJudged = stayedQuorate;
+        record.unreachableNanos = nowNanos;
+        record.reachableNanos = nowNanos;
+        record.unhealthyNanos = nowNanos;
+        if (stayedQuorate && isEvicted) {
+            if (record.wasEvicted
+                    && nowNanos - record.evictedNanos < peers.timing().memoryNanos()) {
+                record.reason = Reason.FLAPPING;
+            }
+            record.wasEvicted = true;
+            record.evictedNanos = nowNanos;
+        }
     }
 
-    /** Stops tracking the separated nodes that are members of the newly installed ring. */
+    /** Ends the separation from the members of the ring that was just installed. */
     void installed() {
-        separatedFrom.removeIf(context.members::contains);
-        slowSinceNanos.keySet().retainAll(separatedFrom);
+        for (Map.Entry<Integer, Record> entry : records.entrySet()) {
+            if (context.members.contains(entry.getKey())) {
+                entry.getValue().isSeparated = false;
+                entry.getValue().reason = null;
+            }
+        }
     }
 
-    /** Returns whether a node may rejoin. An evicted node with a slow path first gets time to quarantine itself. */
+    /**
+     * Samples the paths to the separated nodes.
+     *
+     * @param mayQuarantine whether this node's ring is quorate and can keep a node out
+     */
+    void update(boolean mayQuarantine) {
+        records.entrySet().removeIf(entry -> hasRestarted(entry.getKey(), entry.getValue()));
+        records.forEach((nodeId, record) -> {
+            if (record.isSeparated) {
+                record.isJudged &= mayQuarantine;
+                update(nodeId, record);
+            }
+        });
+    }
+
+    private boolean hasRestarted(int nodeId, Record record) {
+        return peers.isReachable(nodeId) && peers.note(nodeId).processId() != record.processId;
+    }
+
+    private void update(int nodeId, Record record) {
+        long nowNanos = context.loop.nanoTime();
+        if (peers.isReachable(nodeId)) {
+            record.reachableNanos = nowNanos;
+        } else {
+            record.unreachableNanos = nowNanos;
+        }
+        if (!peers.isHealthy(nodeId)) {
+            record.unhealthyNanos = nowNanos;
+        }
+        boolean isDown = nowNanos - record.reachableNanos > peers.timing().memoryNanos();
+        if (!record.isJudged || isDown) {
+            record.reason = null;
+        } else if (record.reason != null && remainingNanos(record) <= 0) {
+            record.reason = null;
+            record.isJudged = false;
+            record.evictedNanos = nowNanos; // the time in quarantine does not count as time without a failure
+        } else if (record.reason == null
+                && (peers.note(nodeId).hasLeftForItsPaths() || (peers.isSlow(nodeId) && hasRespondedForLong(record)))) {
+            record.reason = Reason.SLOW;
+        }
+    }
+
+    private long remainingNanos(Record record) {
+        return record.unhealthyNanos
+                + TimeUnit.MILLISECONDS.toNanos(peers.settings().quarantineMillis())
+                - context.loop.nanoTime();
+    }
+
+    private boolean hasRespondedForLong(Record record) {
+        return context.loop.nanoTime() - record.unreachableNanos
+                >= 2 * peers.timing().evictionNanos();
+    }
+
+    /**
+     * Returns whether the path to a node is good enough for a common ring. A node that can send but not receive would
+     * otherwise stall the ring with each datagram. A path that stays poor is accepted after a while, which leaves the
+     * decision to the quarantine.
+     */
     boolean admits(int nodeId) {
-        if (!separatedFrom.contains(nodeId) || peers.isLegacy(nodeId) || peers.isHealthy(nodeId)) {
+        Record record = records.get(nodeId);
+        if (record == null || !record.isSeparated || peers.isLegacy(nodeId) || peers.isHealthy(nodeId)) {
             return true;
         }
-        if (!peers.isReachable(nodeId)) {
-            slowSinceNanos.remove(nodeId);
-            return false;
+        return peers.isReachable(nodeId)
+                && context.loop.nanoTime() - record.unreachableNanos
+                        >= 3 * peers.timing().evictionNanos();
+    }
+
+    /** Returns whether a separated node responds and waits for a decision, so that its path must be probed. */
+    boolean needsProbes() {
+        return records.entrySet().stream()
+                .anyMatch(entry -> entry.getValue().reason != null && peers.isReachable(entry.getKey()));
+    }
+
+    /** Returns this node's requests for a quarantine, as many as fit into a {@link RingNote}. */
+    List<QuarantinedNode> requests() {
+        List<QuarantinedNode> requests = new ArrayList<>();
+        for (Map.Entry<Integer, Record> entry : records.entrySet()) {
+            Reason reason = entry.getValue().reason;
+            if (reason != null && requests.size() < RingNote.MAX_REQUESTS) {
+                long seconds =
+                        (Math.max(0, remainingNanos(entry.getValue())) + NANOS_PER_SECOND - 1) / NANOS_PER_SECOND;
+                requests.add(new QuarantinedNode(entry.getKey(), reason, TimeUnit.SECONDS.toMillis(seconds)));
+            }
         }
-        long nowNanos = context.loop.nanoTime();
-        return nowNanos - slowSinceNanos.computeIfAbsent(nodeId, id -> nowNanos)
-                >= 3 * peers.timing().evictionNanos();
+        return requests;
+    }
+
+    /** Forgets a node's failures, at an administrator's request. */
+    void forget(int nodeId) {
+        records.remove(nodeId);
+    }
+
+    void clear() {
+        records.clear();
     }
 }

@@ -1,93 +1,96 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
-import carousel.totem.internal.failover.LegacyQuarantine.Accusation;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state that a member publishes to its peers through the link layer, independently of the ring (totem-wire 17).
  *
- * @param isFast whether the node's ring uses fast eviction, so that the node gives up quorum in time when it is
- *     isolated
- * @param isTokenOverdue whether the token has been missing for so long that the node may evict a member
+ * @param isFast whether the node's ring uses fast eviction, and the lease if its quorum rule has one
  * @param hasMajority whether the responsive members of the node's ring are quorate
- * @param isDegraded whether the node recently paused or had bad paths to a majority, so that it cannot judge others
- * @param wantsNotes whether the node needs fresh notes from its peers to decide whether to quarantine itself
- * @param toggle alternates while a peer wants notes, because the link layer sends a note promptly only if it has
- *     changed
+ * @param isDegraded whether the node has bad paths to a majority, so that its peers' bad paths are not their fault
+ * @param hasDiscardedPromises whether the node discarded all promises when it installed its ring
+ * @param hasLeftForItsPaths whether the node left its previous ring because its paths blocked delivery
  * @param ringSequence the sequence number of the node's installed ring
  * @param evictionMillis the node's own eviction time
- * @param quarantine why the node is quarantined, or null if it is not
- * @param remainingSeconds how much longer the links of the quarantined node must stay healthy
+ * @param processId a value that changes when the node restarts; 0 for a node of release 0.3.0
  * @param releases the nodes that an administrator of this node has released from quarantine
- * @param accusations the nodes with Corosync's timing that this node wants quarantined
+ * @param requests the nodes that this node wants quarantined
+ * @param selfQuarantine why the node has quarantined itself, which only release 0.3.0 does, or null
+ * @param selfQuarantineSeconds how much longer the links of such a node must stay healthy
  */
 record RingNote(
         boolean isFast,
-        boolean isTokenOverdue,
         boolean hasMajority,
         boolean isDegraded,
-        boolean wantsNotes,
-        boolean toggle,
+        boolean hasDiscardedPromises,
+        boolean hasLeftForItsPaths,
         long ringSequence,
         long evictionMillis,
-        @Nullable Reason quarantine,
-        int remainingSeconds,
+        long processId,
         List<Integer> releases,
-        List<Accusation> accusations) {
-
+        List<QuarantinedNode> requests,
+        @Nullable Reason selfQuarantine,
+        int selfQuarantineSeconds) {
     /** The placeholder for a node that has published no note. */
     static final RingNote NONE =
-            new RingNote(false, false, false, false, false, false, 0, 0, null, 0, List.of(), List.of());
+            new RingNote(false, false, false, false, false, 0, 0, 0, List.of(), List.of(), null, 0);
 
-    static final int MAX_RELEASES = 8;
-    static final int MAX_ACCUSATIONS = 8;
+    static final int MAX_RELEASES = 6;
+    static final int MAX_REQUESTS = 8;
 
     private static final byte VERSION = 1;
     private static final int HEADER_BYTES = 20;
-    private static final int ACCUSATION_BYTES = 9;
-    private static final int FAST = 1;
-    private static final int TOKEN_OVERDUE = 2;
+    private static final int REQUEST_BYTES = 9;
+    private static final int TRAILER_BYTES = 9;
+
+    // The flags of the header. Flags 1 and 2 stay clear: they would let release 0.3.0 evict a member early.
     private static final int MAJORITY = 4;
     private static final int DEGRADED = 8;
     private static final int FLAPPING = 16;
     private static final int SLOW = 32;
-    private static final int WANTS_NOTES = 64;
-    private static final int TOGGLE = 128;
 
-    boolean isQuarantined() {
-        return quarantine != null;
+    // The flags of the trailer, which release 0.3.0 neither writes nor reads.
+    private static final int FAST = 1;
+    private static final int DISCARDED_PROMISES = 2;
+    private static final int LEFT_FOR_ITS_PATHS = 4;
+
+    /** Returns the quarantine that the author of this note has imposed on itself, or null. */
+    @Nullable
+    QuarantinedNode ownQuarantine(int author) {
+        return selfQuarantine == null
+                ? null
+                : new QuarantinedNode(author, selfQuarantine, TimeUnit.SECONDS.toMillis(selfQuarantineSeconds));
     }
 
     ByteBuffer encode() {
-        int flags = (isFast ? FAST : 0)
-                | (isTokenOverdue ? TOKEN_OVERDUE : 0)
-                | (hasMajority ? MAJORITY : 0)
-                | (isDegraded ? DEGRADED : 0)
-                | (wantsNotes ? WANTS_NOTES : 0)
-                | (toggle ? TOGGLE : 0)
-                | flag(quarantine);
-        ByteBuffer bytes = ByteBuffer.allocate(
-                        HEADER_BYTES + Integer.BYTES * releases.size() + ACCUSATION_BYTES * accusations.size())
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES
+                        + Integer.BYTES * releases.size()
+                        + REQUEST_BYTES * requests.size()
+                        + TRAILER_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(VERSION)
-                .put((byte) flags)
+                .put((byte) ((hasMajority ? MAJORITY : 0) | (isDegraded ? DEGRADED : 0) | flag(selfQuarantine)))
                 .put((byte) releases.size())
-                .put((byte) accusations.size())
+                .put((byte) requests.size())
                 .putLong(ringSequence)
                 .putInt((int) Math.min(evictionMillis, Integer.MAX_VALUE))
-                .putInt(remainingSeconds);
+                .putInt(selfQuarantineSeconds);
         releases.forEach(bytes::putInt);
-        for (Accusation accusation : accusations) {
-            bytes.putInt(accusation.nodeId())
-                    .put((byte) flag(accusation.reason()))
-                    .putInt(accusation.remainingSeconds());
+        for (QuarantinedNode request : requests) {
+            bytes.putInt(request.nodeId()).put((byte) flag(request.reason())).putInt((int)
+                    TimeUnit.MILLISECONDS.toSeconds(request.remainingMillis()));
         }
-        return bytes.flip();
+        int flags = (isFast ? FAST : 0)
+                | (hasDiscardedPromises ? DISCARDED_PROMISES : 0)
+                | (hasLeftForItsPaths ? LEFT_FOR_ITS_PATHS : 0);
+        return bytes.put((byte) flags).putLong(processId).flip();
     }
 
     /** Reads a note without modifying the buffer. Returns {@link #NONE} if it is malformed or has another version. */
@@ -98,42 +101,44 @@ record RingNote(
         ByteBuffer bytes = note.duplicate().order(ByteOrder.LITTLE_ENDIAN).position(note.position() + 1);
         int flags = bytes.get();
         int releaseCount = Byte.toUnsignedInt(bytes.get());
-        int accusationCount = Byte.toUnsignedInt(bytes.get());
+        int requestCount = Byte.toUnsignedInt(bytes.get());
         long ringSequence = bytes.getLong();
         int evictionMillis = bytes.getInt();
-        int remainingSeconds = bytes.getInt();
-        if (bytes.remaining() < Integer.BYTES * releaseCount + ACCUSATION_BYTES * accusationCount
+        int selfQuarantineSeconds = bytes.getInt();
+        if (bytes.remaining() < Integer.BYTES * releaseCount + REQUEST_BYTES * requestCount
                 || evictionMillis < 0
-                || remainingSeconds < 0) {
+                || selfQuarantineSeconds < 0) {
             return NONE;
         }
         List<Integer> releases = new ArrayList<>(releaseCount);
         for (int i = 0; i < releaseCount; i++) {
             releases.add(bytes.getInt());
         }
-        List<Accusation> accusations = new ArrayList<>(accusationCount);
-        for (int i = 0; i < accusationCount; i++) {
+        List<QuarantinedNode> requests = new ArrayList<>(requestCount);
+        for (int i = 0; i < requestCount; i++) {
             int nodeId = bytes.getInt();
             Reason reason = reason(bytes.get());
             int seconds = bytes.getInt();
             if (reason == null || seconds < 0) {
                 return NONE;
             }
-            accusations.add(new Accusation(nodeId, reason, seconds));
+            requests.add(new QuarantinedNode(nodeId, reason, TimeUnit.SECONDS.toMillis(seconds)));
         }
+        boolean hasTrailer = bytes.remaining() >= TRAILER_BYTES;
+        int trailerFlags = hasTrailer ? bytes.get() : 0;
         return new RingNote(
-                (flags & FAST) != 0,
-                (flags & TOKEN_OVERDUE) != 0,
+                (trailerFlags & FAST) != 0,
                 (flags & MAJORITY) != 0,
                 (flags & DEGRADED) != 0,
-                (flags & WANTS_NOTES) != 0,
-                (flags & TOGGLE) != 0,
+                (trailerFlags & DISCARDED_PROMISES) != 0,
+                (trailerFlags & LEFT_FOR_ITS_PATHS) != 0,
                 ringSequence,
                 evictionMillis,
-                reason(flags),
-                remainingSeconds,
+                hasTrailer ? bytes.getLong() : 0,
                 releases,
-                accusations);
+                requests,
+                reason(flags),
+                selfQuarantineSeconds);
     }
 
     private static int flag(@Nullable Reason reason) {

@@ -46,7 +46,7 @@ public final class Commitment {
             case GATHER -> {
                 if (isForThisRound(token, at)) {
                     int length = CommitToken.length(CommitToken.addrEntries(token, at));
-                    states.commit(context.lastToken.begin(token, at, length));
+                    states.accept(token, at, length);
                 }
             }
             case COMMIT -> {

@@ -18,7 +18,7 @@ public enum GatherReason {
     JOIN_IN_RECOVERY(14, "join during recovery"),
     START(15, "interface change"),
     REQUESTED(16, "requested by the local node"),
-    MEMBER_GONE(17, "a member's process has ended"),
+    MEMBER_GONE(17, "a member was excluded"),
     MEMBERS_UNRESPONSIVE(18, "members are unresponsive or quarantined");
 
     private final int number;

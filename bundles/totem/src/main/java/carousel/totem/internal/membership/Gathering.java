@@ -63,6 +63,7 @@ public final class Gathering {
 
     /** Starts a gather round: sends a join message and waits for those of the other nodes (protocol rule G-1). */
     public void begin() {
+        states.gate().reset();
         proc.add(context.nodeId);
         proc.addAll(states.failover().neededFor(candidates()));
         consensus.setTo(context.nodeId);
@@ -76,6 +77,7 @@ public final class Gathering {
         joinTimer.cancel();
         consensusTimer.cancel();
         delayedJoin.cancel();
+        states.gate().reset();
     }
 
     /**
@@ -99,21 +101,19 @@ public final class Gathering {
         states.gather(GatherReason.FAILED_TO_RECEIVE);
     }
 
-    /**
-     * Marks a node whose process has exited as failed, which avoids the token and consensus timeouts (protocol rule
-     * G-8).
-     */
+    /** Marks a node as failed at the owner's request, without waiting for a timeout (protocol rule G-8). */
     public void memberGone(int nodeId) {
         boolean isRelevant = switch (states.current()) {
             case OPERATIONAL -> context.members.contains(nodeId);
-            case GATHER -> proc.contains(nodeId) && !failed.contains(nodeId);
+            case GATHER -> isCandidate(nodeId);
             case COMMIT, RECOVERY -> context.newMembers.contains(nodeId);
         };
         if (isRelevant) {
             RingContext.LOG.info(
                     Priority.NOTICE,
-                    "A processor failed, forming new configuration: the process of node {} has ended.",
+                    "Forming new configuration: node {} is excluded.",
                     Integer.toUnsignedString(nodeId));
+            states.gate().memberExcluded();
             proc.add(nodeId);
             failed.add(nodeId);
             states.gather(GatherReason.MEMBER_GONE);
@@ -177,6 +177,11 @@ public final class Gathering {
         return candidates;
     }
 
+    /** Returns whether a node is a member or a candidate, and has not been marked as failed. */
+    public boolean isCandidate(int nodeId) {
+        return proc.contains(nodeId) && !failed.contains(nodeId);
+    }
+
     /** Compares a join message's node lists with ours, unless it is stale (protocol rules J-0 to J-4). */
     public void joinReceived(ByteBuffer join, int at) {
         int sender = Join.systemFrom(join, at);
@@ -188,6 +193,9 @@ public final class Gathering {
         }
         boolean isLeave = Join.isLeave(join, at);
         context.recordRingSequence(ringSequence);
+        if (isLeave) {
+            states.leaseKeeper().released(sender, ringSequence);
+        }
         if (!isToBeProcessed(sender, ringSequence)
                 || !states.failover().admitsJoin(sender, proc.contains(sender), theirProc, theirFailed)) {
             return;
@@ -264,7 +272,8 @@ public final class Gathering {
         }
     }
 
-    private void commitWhenAgreed() {
+    /** Proposes the next ring if all candidates agree and this node is their representative. */
+    void commitWhenAgreed() {
         if (!isAgreed()) {
             return;
         }
@@ -390,13 +399,12 @@ public final class Gathering {
      * rule X-1).
      */
     public void sendLeave() {
+        states.leaseKeeper().giveUp();
         NodeSet self = new NodeSet();
         self.setTo(context.nodeId);
         NodeSet remaining = new NodeSet();
         remaining.setToDifference(proc, self);
-        // Name the quarantined nodes that the others need for quorum, because a daemon would not wait for them
-        // otherwise
-        // (protocol rule Q-4).
+        // Name the quarantined nodes that the others need for quorum (protocol rule Q-5).
         NodeSet survivors = new NodeSet();
         survivors.setToDifference(remaining, failed);
         remaining.addAll(states.failover().neededFor(survivors));

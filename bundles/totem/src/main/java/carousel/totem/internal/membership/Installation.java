@@ -97,6 +97,11 @@ public final class Installation {
         }
     }
 
+    /** Returns the members that did not move to the new ring with this node. Valid after {@link #announceTransition}. */
+    public NodeSet left() {
+        return left;
+    }
+
     /** Returns the members that left without a leave message. Valid after {@link #announceTransition}. */
     public NodeSet lost() {
         return silent;

@@ -75,7 +75,7 @@ final class TokenRetransmission {
         delayNanos = configuredNanos();
         if (adaptive && !idle) {
             delayNanos = Math.min(delayNanos, timeoutNanos());
-        } else if (adaptive && failover.isFast()) {
+        } else if (adaptive && failover.isTokenHeartbeat()) {
             delayNanos = Math.min(delayNanos, failover.timing().idleNanos());
         }
         timer.start(delayNanos);

@@ -45,7 +45,7 @@ public final class TokenTimers {
     public void tokenSent(boolean isHeld) {
         startLossTimers();
         retransmission.tokenSent(tokenSeenNanos, isHeld);
-        states.failover().tokenSent(tokenSeenNanos);
+        states.failover().tokenSent();
     }
 
     /** Restarts the loss, retransmit and warning timers after a commit token was sent. */
@@ -118,7 +118,7 @@ public final class TokenTimers {
     /** Sends the token that this node holds, or a duplicate if it has already been sent. */
     void releaseToken() {
         if (!context.lastToken.isSent()) {
-            states.failover().tokenSent(context.loop.nanoTime());
+            states.failover().tokenSent();
         }
         context.lastToken.send();
     }

@@ -1,0 +1,152 @@
+package carousel.totem.internal.lease;
+
+import carousel.api.knet.Connectivity;
+import carousel.api.knet.PeerKind;
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The promises that this node has made, and the wait that they impose on a ring (protocol rules O-1, O-4 to O-6). */
+final class GivenPromises {
+    /** What this node owes one peer that was in a ring with it. */
+    private static final class Promise {
+        /** The first and the last ring of the unbroken run of committed rings that contain the peer. */
+        long firstRing;
+
+        long lastRing;
+        long endNanos;
+        boolean isReleased;
+    }
+
+    private final RingContext context;
+    private final Map<Integer, Promise> byNode = new HashMap<>();
+    private final long startNanos;
+
+    /** The peers that have reported, since this process started, that they need no wait after their own start. */
+    private final NodeSet settledPeers = new NodeSet();
+
+    private long lastCommittedRing;
+    private boolean isSettled;
+
+    GivenPromises(RingContext context) {
+        this.context = context;
+        startNanos = context.loop.nanoTime();
+    }
+
+    /** Records the ring that this node has just committed. */
+    void committed() {
+        long nowNanos = context.loop.nanoTime();
+        long sequence = context.ringId.sequence();
+        for (int i = 0; i < context.newMembers.size(); i++) {
+            int nodeId = context.newMembers.get(i);
+            Promise promise = byNode.get(nodeId);
+            if (promise == null) {
+                promise = new Promise();
+                promise.endNanos = nowNanos;
+                promise.firstRing = sequence;
+                byNode.put(nodeId, promise);
+            } else if (promise.lastRing != lastCommittedRing) {
+                promise.firstRing = sequence;
+            }
+            promise.lastRing = sequence;
+            promise.isReleased = false;
+        }
+        lastCommittedRing = sequence;
+    }
+
+    /**
+     * Makes a promise to a member of the last committed ring, and writes it into a pong (protocol rule O-1).
+     *
+     * @param durationNanos how long to promise; nothing is promised unless it is positive
+     * @param longestNanos the longest promise that this node makes
+     */
+    void write(int nodeId, long durationNanos, long longestNanos, ByteBuffer pong, int at) {
+        long nowNanos = context.loop.nanoTime();
+        boolean hasSettled = startWaitNanos(longestNanos) == 0;
+        Promise promise = byNode.get(nodeId);
+        if (promise == null || promise.lastRing != lastCommittedRing || promise.isReleased || durationNanos <= 0) {
+            PromiseField.put(pong, at, hasSettled, 0, 0, 0);
+            return;
+        }
+        if (nowNanos + durationNanos - promise.endNanos > 0) {
+            promise.endNanos = nowNanos + durationNanos;
+        }
+        PromiseField.put(pong, at, hasSettled, durationNanos, promise.firstRing, promise.lastRing);
+    }
+
+    /** Records whether a peer is past the wait after its start. Pass only answers to this process's own pings. */
+    void peerSettled(int nodeId, boolean settled) {
+        if (settled) {
+            settledPeers.add(nodeId);
+        } else {
+            settledPeers.remove(nodeId);
+        }
+    }
+
+    /**
+     * Handles a peer's statement that it has discarded the promises of all rings up to a sequence (protocol rule O-6).
+     * A statement that is older than the last ring with that peer is ignored, because the peer may hold new promises.
+     *
+     * @return whether this statement has released the promise
+     */
+    boolean release(int nodeId, long throughRing) {
+        Promise promise = byNode.get(nodeId);
+        if (promise == null || promise.isReleased || Long.compareUnsigned(throughRing, promise.lastRing) < 0) {
+            return false;
+        }
+        promise.isReleased = true;
+        return true;
+    }
+
+    boolean isReleased(int nodeId) {
+        Promise promise = byNode.get(nodeId);
+        return promise != null && promise.isReleased;
+    }
+
+    /** Returns the time until the promises to all nodes outside a ring have expired, or 0 (protocol rule O-4). */
+    long waitNanos(NodeSet ring) {
+        long nowNanos = context.loop.nanoTime();
+        long waitNanos = 0;
+        for (Map.Entry<Integer, Promise> entry : byNode.entrySet()) {
+            if (!ring.contains(entry.getKey()) && !entry.getValue().isReleased) {
+                waitNanos = Math.max(waitNanos, entry.getValue().endNanos - nowNanos);
+            }
+        }
+        return waitNanos;
+    }
+
+    /**
+     * Returns how long the promises of this node's previous process can still forbid a ring, or 0 (protocol rule O-5).
+     * They do not matter if other members that have forgotten no promise have a majority, because one of those has then
+     * promised every node that holds a lease.
+     */
+    long restartWaitNanos(NodeSet ring, long longestNanos) {
+        long waitNanos = startWaitNanos(longestNanos);
+        if (waitNanos == 0 || ring.containsAll(context.configuredNodes)) {
+            return 0;
+        }
+        long settledVotes = 0;
+        for (int i = 0; i < ring.size(); i++) {
+            settledVotes += hasForgottenNothing(ring.get(i)) ? context.votes.of(ring.get(i)) : 0;
+        }
+        return context.votes.isMajority(settledVotes) ? 0 : waitNanos;
+    }
+
+    private boolean hasForgottenNothing(int nodeId) {
+        Connectivity links = context.network.connectivity();
+        boolean makesNoPromises = links.kind(nodeId) != PeerKind.UNKNOWN && !links.hasHeartbeatUser(nodeId);
+        return makesNoPromises || settledPeers.contains(nodeId);
+    }
+
+    private long startWaitNanos(long longestNanos) {
+        long waitNanos = startNanos + longestNanos - context.loop.nanoTime();
+        isSettled |= waitNanos <= 0; // a reload that lengthens the promises does not start the wait again
+        return isSettled ? 0 : waitNanos;
+    }
+
+    long startNanos() {
+        return startNanos;
+    }
+}

@@ -1,0 +1,155 @@
+package carousel.totem.internal.lease;
+
+import carousel.api.knet.Connectivity;
+import carousel.api.knet.HeartbeatUser;
+import carousel.totem.internal.RingContext;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The promises that this node holds, the lease that they give it, and their renewal (protocol rules O-2, O-3, O-7). */
+final class HeldPromises {
+    /** The lease of a node whose own votes are a majority. It is over 70 years, and safe to add to. */
+    private static final long UNLIMITED_NANOS = Long.MAX_VALUE / 4;
+
+    private static final class Promise {
+        final int nodeId;
+        long endNanos;
+
+        /** When the newest ping was sent that the peer answered with a promise. */
+        long grantedNanos;
+
+        /** When this node last pinged the peer to renew the promise. */
+        long requestedNanos;
+
+        Promise(int nodeId, long expiredNanos) {
+            this.nodeId = nodeId;
+            endNanos = expiredNanos;
+            grantedNanos = expiredNanos;
+            requestedNanos = expiredNanos;
+        }
+    }
+
+    private final RingContext context;
+
+    /** Ordered by their end, the latest first. A promise stays valid when its giver leaves the ring. */
+    private final List<Promise> promises = new ArrayList<>();
+
+    /** A time before every ping of this process. */
+    private final long neverNanos;
+
+    HeldPromises(RingContext context) {
+        this.context = context;
+        neverNanos = context.loop.nanoTime() - UNLIMITED_NANOS / 2;
+    }
+
+    /** Prepares for promises from the members of the ring that was just installed. */
+    void installed() {
+        long nowNanos = context.loop.nanoTime();
+        for (int i = promises.size() - 1; i >= 0; i--) {
+            Promise promise = promises.get(i);
+            if (promise.endNanos - nowNanos <= 0 && !context.members.contains(promise.nodeId)) {
+                promises.remove(i);
+            }
+        }
+        for (int i = 0; i < context.members.size(); i++) {
+            int nodeId = context.members.get(i);
+            if (nodeId != context.nodeId && indexOf(nodeId) < 0) {
+                promises.add(new Promise(nodeId, neverNanos));
+            }
+        }
+    }
+
+    /** Stores a member's promise, which answers a ping of {@code pingNanos} and lasts until {@code endNanos}. */
+    void accept(int nodeId, long pingNanos, long endNanos) {
+        int index = indexOf(nodeId);
+        if (index < 0) {
+            return;
+        }
+        Promise promise = promises.get(index);
+        if (pingNanos - promise.grantedNanos > 0) {
+            promise.grantedNanos = pingNanos;
+        }
+        if (endNanos - promise.endNanos > 0) {
+            promise.endNanos = endNanos;
+            for (; index > 0 && endNanos - promises.get(index - 1).endNanos > 0; index--) {
+                promises.set(index, promises.get(index - 1));
+            }
+            promises.set(index, promise);
+        }
+    }
+
+    private int indexOf(int nodeId) {
+        for (int i = 0; i < promises.size(); i++) {
+            if (promises.get(i).nodeId == nodeId) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    void discard() {
+        promises.clear();
+    }
+
+    /** Returns when the promises stop being a majority with this node's own votes. That time may have passed. */
+    long leaseEndNanos() {
+        long votes = context.votes.of(context.nodeId);
+        if (context.votes.isMajority(votes)) {
+            return neverNanos + UNLIMITED_NANOS;
+        }
+        for (int i = 0; i < promises.size(); i++) {
+            votes += context.votes.of(promises.get(i).nodeId);
+            if (context.votes.isMajority(votes)) {
+                return promises.get(i).endNanos;
+            }
+        }
+        return neverNanos;
+    }
+
+    /**
+     * Pings just enough members to have recent promises from a majority. Regular pings renew promises too, so a small
+     * ring needs hardly any further ones.
+     *
+     * @param renewalNanos the age that a recent promise may reach before the next heartbeat
+     */
+    void renew(Connectivity links, long renewalNanos) {
+        long nowNanos = context.loop.nanoTime();
+        long recentSinceNanos = nowNanos - renewalNanos + HeartbeatUser.HEARTBEAT_NANOS / 2;
+        long votes = context.votes.of(context.nodeId);
+        for (int i = 0; i < promises.size(); i++) {
+            Promise promise = promises.get(i);
+            if (promise.grantedNanos - recentSinceNanos > 0 && context.members.contains(promise.nodeId)) {
+                votes += context.votes.of(promise.nodeId);
+            }
+        }
+        while (!context.votes.isMajority(votes)) {
+            Promise next = longestUnused(links, recentSinceNanos, nowNanos);
+            if (next == null) {
+                return;
+            }
+            next.requestedNanos = nowNanos;
+            votes += context.votes.of(next.nodeId);
+            links.ping(next.nodeId);
+        }
+    }
+
+    /** Returns the voting member without a recent promise that was pinged longest ago, so that members take turns. */
+    private @Nullable Promise longestUnused(Connectivity links, long recentSinceNanos, long nowNanos) {
+        Promise oldest = null;
+        long oldestAgeNanos = 0;
+        for (int i = 0; i < promises.size(); i++) {
+            Promise promise = promises.get(i);
+            long ageNanos = Math.min(nowNanos - promise.grantedNanos, nowNanos - promise.requestedNanos);
+            if (ageNanos > oldestAgeNanos
+                    && promise.grantedNanos - recentSinceNanos <= 0
+                    && context.members.contains(promise.nodeId)
+                    && context.votes.of(promise.nodeId) > 0
+                    && links.hasHeartbeatUser(promise.nodeId)) {
+                oldest = promise;
+                oldestAgeNanos = ageNanos;
+            }
+        }
+        return oldest;
+    }
+}

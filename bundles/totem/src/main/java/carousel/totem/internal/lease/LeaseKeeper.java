@@ -1,0 +1,250 @@
+package carousel.totem.internal.lease;
+
+import carousel.api.knet.Connectivity;
+import carousel.api.knet.HeartbeatUser;
+import carousel.api.totem.FailoverTimes;
+import carousel.api.totem.FailoverTimes.Guarantee;
+import carousel.api.totem.Lease;
+import carousel.api.totem.Votes.Rule;
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.RingStates;
+import carousel.totem.internal.failover.FailoverTiming;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Exchanges promises in the link layer's pongs, and publishes the {@link Lease} and the times of the current ring.
+ *
+ * <p>The invariant is: while this node's lease covers a ring, no node has installed a newer ring that has a majority and
+ * lacks this node. Such a ring would share a voter with the promises of the lease. That voter can have committed it
+ * neither before its promise (O-2) nor after it (O-4).
+ */
+public final class LeaseKeeper implements HeartbeatUser {
+    private final RingContext context;
+    private final RingStates states;
+    private final GivenPromises given;
+    private final HeldPromises held;
+
+    private Lease lease = Lease.NOT_REQUIRED;
+
+    /** Whether the current ring uses the lease (protocol rule O-8). */
+    private boolean isRequired;
+
+    /** Set if a member has changed its software or settings, so that {@link #isRequired} is out of date. */
+    private boolean isModeOutdated;
+
+    /** Whether the published times are those of fast eviction. */
+    private boolean publishedFast;
+
+    /** Set from a leave message until the next ring is installed. This node then has no lease and accepts no promise. */
+    private boolean hasGivenUp;
+
+    /** Whether this node discarded all promises when it installed the current ring. */
+    private boolean hasDiscarded;
+
+    public LeaseKeeper(RingContext context, RingStates states) {
+        this.context = context;
+        this.states = states;
+        given = new GivenPromises(context);
+        held = new HeldPromises(context);
+    }
+
+    /** Returns the lease as it was last reported to the listener. */
+    public Lease lease() {
+        return lease;
+    }
+
+    /** Applies a change of this node's settings or of the votes. */
+    public void settingsChanged() {
+        // A ring that began without the lease gets it without a gap in its quorum.
+        isRequired = isRequired ? isEnabled() : isWanted() && (context.members.size() <= 1 || isHeld());
+        publish(times());
+        renew();
+    }
+
+    /** Records the ring that this node has just committed. Call it before the commit token is sent. */
+    public void committed() {
+        given.committed();
+    }
+
+    /** Adapts the lease to the ring that was just installed. Call it before the ring is reported to the listener. */
+    public void installed() {
+        hasDiscarded = isMajorityRule() && !context.votes.isMajority(context.members);
+        if (hasDiscarded) {
+            held.discard();
+        }
+        held.installed();
+        hasGivenUp = false;
+        isRequired = isWanted();
+        publish(times());
+        renew();
+    }
+
+    /**
+     * Records a token visit in the installed ring. Only a ring that still works may stop using the lease because a
+     * member has changed, since the others might otherwise have continued without this node.
+     */
+    public void visited() {
+        if (isModeOutdated) {
+            isModeOutdated = false;
+            isRequired &= isWanted();
+            settingsChanged();
+        }
+    }
+
+    /** Ends the lease. Call it before sending a leave message, which releases the other members (protocol rule O-6). */
+    public void giveUp() {
+        hasGivenUp = true;
+        held.discard();
+        publish(lease.times());
+    }
+
+    /** Returns whether this node discarded all promises when it installed the current ring (protocol rule O-6). */
+    public boolean hasDiscarded() {
+        return hasDiscarded;
+    }
+
+    /** Handles a peer's statement that it has discarded the promises of all rings up to this sequence. */
+    public void released(int nodeId, long throughRing) {
+        if (given.release(nodeId, throughRing)) {
+            states.gate().retrySoon();
+        }
+    }
+
+    /** Returns whether a member has stated that it is no longer quorate in the last ring that it shared with this node. */
+    public boolean isReleased(int nodeId) {
+        return given.isReleased(nodeId);
+    }
+
+    /** Returns how long this node's promises still forbid it to commit a ring, or 0 (protocol rules O-4, O-5). */
+    public long waitNanos(NodeSet ring) {
+        if (!context.votes.isMajority(ring)) {
+            return 0;
+        }
+        long restartNanos = isEnabled() ? given.restartWaitNanos(ring, timing().promiseNanos()) : 0;
+        return Math.max(given.waitNanos(ring), restartNanos);
+    }
+
+    /** Returns a value that differs between two processes of this node. */
+    public long processId() {
+        return given.startNanos();
+    }
+
+    @Override
+    public void heartbeat() {
+        if (context.running) {
+            isModeOutdated = isRequired != isWanted() || isFast() != publishedFast;
+            renew();
+        }
+    }
+
+    private void renew() {
+        if (context.running && isMajorityRule() && context.votes.isMajority(context.members)) {
+            held.renew(links(), timing().renewalNanos());
+        }
+    }
+
+    @Override
+    public void writePong(int hostId, ByteBuffer pong, int at) {
+        // A peer's silence shortens the promise, so that a node which can send but not receive cannot prolong it.
+        long longestNanos = timing().promiseNanos();
+        boolean isWelcome = context.running && states.gathering().isCandidate(hostId);
+        given.write(hostId, isWelcome ? longestNanos - links().unansweredNanos(hostId) : 0, longestNanos, pong, at);
+    }
+
+    @Override
+    public void readPong(int hostId, long pingNanos, ByteBuffer pong, int at) {
+        if (pingNanos - given.startNanos() < 0 || context.loop.nanoTime() - pingNanos < 0) {
+            return; // this process did not send the ping
+        }
+        given.peerSettled(hostId, PromiseField.isSettled(pong, at));
+        long durationNanos = PromiseField.durationNanos(pong, at);
+        if (context.running
+                && durationNanos > 0
+                && context.members.contains(hostId)
+                && PromiseField.covers(pong, at, context.installedRingId.sequence())) {
+            // The peer made the promise after the ping was sent, and its clock may run faster (protocol rule O-2).
+            long countedNanos = FailoverTiming.withoutDrift(Math.min(durationNanos, timing().promiseNanos()));
+            held.accept(hostId, pingNanos, pingNanos + countedNanos);
+            if (isRequired) {
+                publish(lease.times());
+            }
+        }
+    }
+
+    @Override
+    public long evictionSilenceNanos() {
+        return timing().silenceNanos();
+    }
+
+    /** Reports the lease to the listener if it has changed (protocol rule O-3). */
+    private void publish(FailoverTimes times) {
+        long nowNanos = context.loop.nanoTime();
+        long endNanos = hasGivenUp ? given.startNanos() : held.leaseEndNanos();
+        // Identity is enough here, and the first call of a record's equals would delay a ring change by milliseconds.
+        @SuppressWarnings("ReferenceEquality")
+        boolean isUnchanged = times == lease.times() && endNanos == lease.endNanos();
+        if (!isUnchanged) {
+            long firstRing = lease.hasEnded(nowNanos) ? context.installedRingId.sequence() : lease.firstRingSequence();
+            lease = new Lease(times, endNanos, firstRing);
+            context.listener.leaseChanged(lease);
+        }
+    }
+
+    private FailoverTimes times() {
+        publishedFast = isFast();
+        long tokenMillis = context.settings.tokenMillis();
+        long corosyncMillis = tokenMillis + context.settings.consensusMillis();
+        long deviceMillis = context.votes.deviceWaitMillis();
+        FailoverTiming timing = timing();
+        // Older nodes form a ring of their own after the eviction time too, although their peers wait longer.
+        long pauseMillis = states.failover().leavesWhenIsolated()
+                ? Math.min(toMillis(timing.evictionNanos()), tokenMillis)
+                : tokenMillis;
+        long detectionMillis = publishedFast
+                ? Math.min(toMillis(timing.idleNanos() + timing.silenceNanos()), corosyncMillis)
+                : corosyncMillis;
+        if (isRequired) {
+            long leaseMillis = toMillis(timing.promiseNanos()) + 1;
+            return new FailoverTimes(
+                    Guarantee.LEASE, pauseMillis, leaseMillis, Math.max(detectionMillis, leaseMillis), 0, 0);
+        }
+        // A merge can start the others' consensus timer just as a node is cut off, whose token timer then starts too.
+        Guarantee guarantee = isMajorityRule() || context.votes.hasTieBreaker() ? Guarantee.TIMEOUTS : Guarantee.NONE;
+        return new FailoverTimes(
+                guarantee, pauseMillis, 0, detectionMillis, deviceMillis, corosyncMillis + deviceMillis);
+    }
+
+    private static long toMillis(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos);
+    }
+
+    private boolean isHeld() {
+        return !hasGivenUp && held.leaseEndNanos() - context.loop.nanoTime() > 0;
+    }
+
+    private boolean isEnabled() {
+        return isMajorityRule() && states.failover().mayShortenTimeouts();
+    }
+
+    private boolean isWanted() {
+        return isMajorityRule() && isFast();
+    }
+
+    private boolean isFast() {
+        return states.failover().allowsFastEviction(context.members);
+    }
+
+    private boolean isMajorityRule() {
+        return context.votes.rule() == Rule.MAJORITY;
+    }
+
+    private FailoverTiming timing() {
+        return states.failover().timing();
+    }
+
+    private Connectivity links() {
+        return context.network.connectivity();
+    }
+}

@@ -1,0 +1,49 @@
+package carousel.totem.internal.lease;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The promise in a pong (totem-wire 19).
+ *
+ * <pre>
+ * 0 flags | 1 duration in ms (4) | 5 first ring (8) | 13 last ring (8)
+ * </pre>
+ */
+final class PromiseField {
+    private static final int DURATION_OFFSET = 1;
+    private static final int FIRST_RING_OFFSET = 5;
+    private static final int LAST_RING_OFFSET = 13;
+    private static final int SETTLED = 1;
+
+    private PromiseField() {}
+
+    /**
+     * Writes a promise. The duration is rounded down, so the receiver never counts on more than the sender keeps.
+     *
+     * @param isSettled whether the promises of the sender's previous process have expired
+     * @param durationNanos how long the promise lasts, or 0 for no promise
+     */
+    static void put(ByteBuffer pong, int at, boolean isSettled, long durationNanos, long firstRing, long lastRing) {
+        pong.put(at, (byte) (isSettled ? SETTLED : 0));
+        pong.putInt(
+                at + DURATION_OFFSET, (int) Math.min(TimeUnit.NANOSECONDS.toMillis(durationNanos), Integer.MAX_VALUE));
+        pong.putLong(at + FIRST_RING_OFFSET, firstRing);
+        pong.putLong(at + LAST_RING_OFFSET, lastRing);
+    }
+
+    static boolean isSettled(ByteBuffer pong, int at) {
+        return (pong.get(at) & SETTLED) != 0;
+    }
+
+    /** Returns the duration, which is not positive if the pong has no promise. */
+    static long durationNanos(ByteBuffer pong, int at) {
+        return TimeUnit.MILLISECONDS.toNanos(pong.getInt(at + DURATION_OFFSET));
+    }
+
+    /** Returns whether a ring sequence lies in the sender's unbroken run of rings with the receiver. */
+    static boolean covers(ByteBuffer pong, int at, long ringSequence) {
+        return Long.compareUnsigned(pong.getLong(at + FIRST_RING_OFFSET), ringSequence) <= 0
+                && Long.compareUnsigned(ringSequence, pong.getLong(at + LAST_RING_OFFSET)) <= 0;
+    }
+}

@@ -1,0 +1,121 @@
+package carousel.totem.internal.membership;
+
+import carousel.api.loop.LoopTimer;
+import carousel.api.totem.RingState;
+import carousel.api.totem.Votes.Rule;
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.RingStates;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays the commit of a ring while a node outside that ring may still be quorate (protocol rules O-4, O-9). Every way
+ * of removing a member ends in a commit, so this is the only check. The commit is retried when the wait is over.
+ */
+public final class CommitGate {
+    private final RingContext context;
+    private final RingStates states;
+    private final LoopTimer timer;
+
+    /** The commit token that waits here, if another member is the representative. */
+    private @Nullable ByteBuffer waitingToken;
+
+    private long tokenSeenNanos;
+
+    /** Set if the owner has excluded a member since the last ring was installed. */
+    private boolean hasExclusion;
+
+    public CommitGate(RingContext context, RingStates states) {
+        this.context = context;
+        this.states = states;
+        timer = context.newTimer(this::retry);
+    }
+
+    /** Returns whether this node may commit a ring of these members now. If not, schedules another attempt. */
+    public boolean admits(NodeSet ring) {
+        long waitNanos = Math.max(states.leaseKeeper().waitNanos(ring), corosyncWaitNanos(ring));
+        if (waitNanos <= 0) {
+            return true;
+        }
+        if (!timer.isRunning()) {
+            RingContext.LOG.debug(
+                    "Waiting {} ms before committing a ring of {}, because other nodes may still be quorate.",
+                    TimeUnit.NANOSECONDS.toMillis(waitNanos),
+                    ring);
+        }
+        timer.start(waitNanos);
+        return false;
+    }
+
+    /**
+     * Returns how long a member without a lease can still be quorate. Corosync's own timers wait that long, so this
+     * matters only if something can bypass them: an exclusion, or an older Carousel node, which takes a closed port for
+     * the exit of a process.
+     */
+    private long corosyncWaitNanos(NodeSet ring) {
+        boolean mayBeQuorate = context.votes.hasTieBreaker()
+                || (context.votes.rule() == Rule.MAJORITY && context.votes.isMajority(ring));
+        if (!mayBeQuorate
+                || states.leaseKeeper().lease().isRequired()
+                || !(hasExclusion || states.failover().hasOlderMember())) {
+            return 0;
+        }
+        for (int i = 0; i < context.members.size(); i++) {
+            int nodeId = context.members.get(i);
+            if (!ring.contains(nodeId) && !states.leaseKeeper().isReleased(nodeId)) {
+                long millis = context.settings.tokenMillis() + context.settings.consensusMillis();
+                return tokenSeenNanos + TimeUnit.MILLISECONDS.toNanos(millis) - context.loop.nanoTime();
+            }
+        }
+        return 0;
+    }
+
+    /** Keeps a copy of a commit token that was not admitted, so that it need not wait for a retransmission. */
+    public void keep(ByteBuffer token, int at, int length) {
+        waitingToken =
+                ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN).put(0, token, at, length);
+    }
+
+    /** Records a token visit. */
+    public void visited(long nowNanos) {
+        tokenSeenNanos = nowNanos;
+    }
+
+    void memberExcluded() {
+        hasExclusion = true;
+    }
+
+    /** Forgets the commit that was waiting, because a new round has begun or a ring was committed. */
+    void reset() {
+        waitingToken = null;
+        timer.cancel();
+    }
+
+    /** Records that a ring was installed. */
+    public void installed() {
+        hasExclusion = false;
+    }
+
+    /** Retries a waiting commit, because a node has released this one from its promise. */
+    public void retrySoon() {
+        if (timer.isRunning()) {
+            timer.start(0);
+        }
+    }
+
+    private void retry() {
+        ByteBuffer token = waitingToken;
+        waitingToken = null;
+        if (!states.is(RingState.GATHER)) {
+            return;
+        }
+        if (token == null) {
+            states.gathering().commitWhenAgreed();
+        } else {
+            states.commitment().received(token, 0);
+        }
+    }
+}
