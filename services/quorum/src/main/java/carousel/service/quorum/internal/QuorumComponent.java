@@ -15,6 +15,7 @@ import carousel.api.quorum.VotequorumInfo;
 import carousel.api.quorum.VotequorumListener;
 import carousel.api.service.ClusterService;
 import carousel.api.service.LoopCalls;
+import carousel.api.totem.LeaseListener;
 import carousel.text.listeners.OrderedListeners;
 import carousel.text.log.Futures;
 import java.util.List;
@@ -60,7 +61,7 @@ public final class QuorumComponent implements Quorum, Votequorum {
     private final VotequorumService votequorum = new VotequorumService(
             loopCalls,
             voteListeners,
-            quorum::decided,
+            quorum,
             keys,
             node -> new TrackingFile(node.control().stateDirectory(), TrackingFile::runOnNewThread));
     private final VotequorumCalls calls = new VotequorumCalls(loopCalls, votequorum, voteListeners);
@@ -164,6 +165,12 @@ public final class QuorumComponent implements Quorum, Votequorum {
     public QuorumTrack track(QuorumListener listener) {
         quorum.addListener(listener);
         return () -> quorum.removeListener(listener);
+    }
+
+    @Override
+    public QuorumTrack trackLease(LeaseListener listener) {
+        quorum.lease().addListener(listener);
+        return () -> quorum.lease().removeListener(listener);
     }
 
     // ---- Votequorum

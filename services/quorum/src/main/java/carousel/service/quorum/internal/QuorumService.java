@@ -1,6 +1,8 @@
 package carousel.service.quorum.internal;
 
+import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.QuorumConfiguration;
+import carousel.api.config.ReloadPlan;
 import carousel.api.log.Priority;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.QuorumListener;
@@ -9,6 +11,8 @@ import carousel.api.service.AbstractClusterService;
 import carousel.api.service.GroupService;
 import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
+import carousel.api.totem.Lease;
+import carousel.api.totem.LeaseListener;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
 import carousel.text.listeners.OrderedListeners;
@@ -23,15 +27,24 @@ import org.slf4j.LoggerFactory;
 /**
  * Service 3: notifies applications of membership and quorum changes. The quorum provider makes the decision; without a
  * provider every partition is quorate (services reference 3). The only messages sent are those of {@link Ykd}.
+ * In a ring that uses a lease, the node is quorate only while its lease covers the provider's decision.
  */
-final class QuorumService extends AbstractClusterService implements GroupService {
+final class QuorumService extends AbstractClusterService implements GroupService, LeaseListener {
     private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
     private static final int SERVICE_ID = 3;
 
     /** Also guards changes of {@link #state} and {@link #membership}, so that a new listener misses no change. */
     private final OrderedListeners<QuorumListener> listeners;
 
-    private volatile QuorumState state = QuorumState.UNDECIDED;
+    private final LeaseTracker lease = new LeaseTracker(this::applyLease);
+
+    /** The provider's decision, regardless of the lease. */
+    private volatile QuorumState decision = QuorumState.UNDECIDED;
+
+    /** The state that the listeners were last notified of. */
+    private QuorumState state = QuorumState.UNDECIDED;
+
+    private Runnable whenLeaseDecides = () -> {};
     private MembershipChange membership = new MembershipChange(RingId.NONE, List.of(), List.of(), List.of());
     private boolean provided = true;
     private @Nullable NodeControl node;
@@ -46,8 +59,16 @@ final class QuorumService extends AbstractClusterService implements GroupService
 
     // ---- from any thread
 
+    /** Returns the provider's decision, checked against the lease and the clock now. */
     QuorumState state() {
-        return state;
+        QuorumState counted = decision;
+        return counted.quorate() && !lease.covers(counted.ring())
+                ? new QuorumState(counted.provided(), false, counted.ring(), counted.members())
+                : counted;
+    }
+
+    LeaseTracker lease() {
+        return lease;
     }
 
     void addListener(QuorumListener listener) {
@@ -69,11 +90,43 @@ final class QuorumService extends AbstractClusterService implements GroupService
 
     // ---- on the event loop
 
+    /** Sets what runs after the lease alone has made this node lose or regain quorum. */
+    void whenLeaseDecides(Runnable action) {
+        whenLeaseDecides = action;
+    }
+
     /** Reports the provider's quorum decision for a ring to the listeners, and to the ring's failure detection. */
     void decided(boolean quorate, RingId ring, List<Integer> members) {
-        if (quorate && !state.quorate()) {
+        decision = new QuorumState(provided, quorate, ring, members);
+        logAndPublish(state());
+        if (node != null) {
+            node.reportQuorum(quorate);
+        }
+    }
+
+    @Override
+    public void leaseChanged(Lease next) {
+        lease.update(next);
+    }
+
+    private void applyLease() {
+        QuorumState next = state();
+        if (next.quorate() == state.quorate()) {
+            return;
+        }
+        if (!next.quorate()) {
+            LOG.warn("The quorum lease has ended: this node has no current promises from a majority of the votes.");
+        }
+        logAndPublish(next);
+        whenLeaseDecides.run();
+    }
+
+    private void logAndPublish(QuorumState next) {
+        boolean wasQuorate = state.quorate();
+        publish(next);
+        if (next.quorate() && !wasQuorate) {
             LOG.info(Priority.NOTICE, "This node is within the primary component and will provide service.");
-        } else if (!quorate && state.quorate()) {
+        } else if (!next.quorate() && wasQuorate) {
             LOG.info(
                     Priority.NOTICE,
                     "This node is within the non-primary component and will NOT provide any services.");
@@ -81,12 +134,8 @@ final class QuorumService extends AbstractClusterService implements GroupService
         LOG.info(
                 Priority.NOTICE,
                 "Members[{}]: {}",
-                members.size(),
-                members.stream().map(Integer::toUnsignedString).collect(Collectors.joining(" ")));
-        publish(new QuorumState(provided, quorate, ring, members));
-        if (node != null) {
-            node.reportQuorum(quorate);
-        }
+                next.members().size(),
+                next.members().stream().map(Integer::toUnsignedString).collect(Collectors.joining(" ")));
     }
 
     private void publish(QuorumState next) {
@@ -121,6 +170,8 @@ final class QuorumService extends AbstractClusterService implements GroupService
         provided = provider != QuorumConfiguration.Provider.NONE;
         Sender sender = group;
         ykd = provider == QuorumConfiguration.Provider.YKD && sender != null ? new Ykd(sender, this::decided) : null;
+        reportVotes(context.control().configuration());
+        lease.attach(context.loop(), context.control().lease());
         if (provided) {
             LOG.info(
                     Priority.NOTICE,
@@ -130,7 +181,21 @@ final class QuorumService extends AbstractClusterService implements GroupService
     }
 
     @Override
+    public void configurationChanged(ReloadPlan change) {
+        reportVotes(change.next());
+    }
+
+    /** Reports the votes to the ring, unless votequorum does. */
+    private void reportVotes(ClusterConfiguration configuration) {
+        if (node != null && (!provided || ykd != null)) {
+            node.reportVotes(ReportedVotes.withoutCount(configuration));
+        }
+    }
+
+    @Override
     public void detach() {
+        decision = QuorumState.UNDECIDED;
+        lease.detach();
         node = null;
         ykd = null;
         group = null;
@@ -177,7 +242,8 @@ final class QuorumService extends AbstractClusterService implements GroupService
     @Override
     public void syncActivate() {
         if (!provided) {
-            publish(new QuorumState(false, true, membership.ring(), membership.members()));
+            decision = new QuorumState(false, true, membership.ring(), membership.members());
+            publish(decision);
         }
     }
 

@@ -94,11 +94,11 @@ final class VotequorumCalls implements QuorumDevice {
                 + " is unknown: it has not been a member since this node started.";
     }
 
-    private static Set<Flag> flags(VoteCount count) {
+    private Set<Flag> flags(VoteCount count) {
         VoteRules rules = count.rules();
         EnumSet<Flag> flags = EnumSet.noneOf(Flag.class);
         addIf(flags, rules.twoNode(), Flag.TWO_NODE);
-        addIf(flags, count.isQuorate(), Flag.QUORATE);
+        addIf(flags, service.isQuorate(count), Flag.QUORATE);
         addIf(flags, rules.waitForAll(), Flag.WAIT_FOR_ALL);
         addIf(flags, count.isLastManStanding(), Flag.LAST_MAN_STANDING);
         addIf(flags, rules.tieBreaker() != null, Flag.AUTO_TIE_BREAKER);
@@ -250,7 +250,7 @@ final class VotequorumCalls implements QuorumDevice {
         CompletableFuture<@Nullable Void> added = execute(session -> {
             RingId ring = session.count().ring();
             List<Integer> members = List.copyOf(session.count().partition().members());
-            boolean quorate = session.count().isQuorate();
+            boolean quorate = service.isQuorate(session.count());
             List<NodeVotes> nodes = VotequorumService.nodesAndDevice(session);
             Map<Integer, byte[]> extras = new LinkedHashMap<>();
             for (Voter voter : session.count().voters()) {

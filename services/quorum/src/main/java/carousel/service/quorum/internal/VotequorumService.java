@@ -8,6 +8,7 @@ import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumListener;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LoopCalls;
+import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.text.listeners.OrderedListeners;
@@ -29,11 +30,6 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
     private static final String KEYS = "quorum.";
 
-    /** Receives the quorum decision. */
-    interface Decision {
-        void decided(boolean quorate, RingId ring, List<Integer> members);
-    }
-
     /** The state of the service while it is attached. */
     record Session(
             ServiceContext ring,
@@ -44,7 +40,7 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
 
     private final LoopCalls calls;
     private final OrderedListeners<VotequorumListener> listeners;
-    private final Decision decision;
+    private final QuorumService quorum;
     private final VotequorumKeys keys;
 
     /** Opens the file that stores the highest expected votes. */
@@ -62,15 +58,16 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
     VotequorumService(
             LoopCalls calls,
             OrderedListeners<VotequorumListener> listeners,
-            Decision decision,
+            QuorumService quorum,
             VotequorumKeys keys,
             Function<ServiceContext, TrackingFile> tracking) {
         super(VoteMessages.SERVICE_ID, "votequorum", "corosync vote quorum service v1.0");
         this.calls = calls;
         this.listeners = listeners;
-        this.decision = decision;
+        this.quorum = quorum;
         this.keys = keys;
         this.tracking = tracking;
+        quorum.whenLeaseDecides(this::notifyListeners);
     }
 
     /** Returns the current vote state, or null while the node is not running. */
@@ -105,6 +102,7 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
         session = new Session(context, count, device, lastManStandingTimer, file);
         changed = false;
         keys.update(count);
+        reportVotes();
         calls.attach(context);
     }
 
@@ -359,10 +357,30 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
 
     private void publishDecision(Session running) {
         VoteCount count = running.count;
-        List<NodeVotes> nodes = nodesAndDevice(running);
-        boolean quorate = count.isQuorate();
-        decision.decided(quorate, count.ring(), List.copyOf(count.partition().members()));
-        listeners.notifyEach(listener -> listener.quorumChanged(quorate, nodes));
+        reportVotes(); // the lease must not rest on older votes than the decision
+        quorum.decided(
+                count.isQuorate(), count.ring(), List.copyOf(count.partition().members()));
+        notifyListeners();
+    }
+
+    private void notifyListeners() {
+        if (session != null) {
+            List<NodeVotes> nodes = nodesAndDevice(session);
+            boolean quorate = quorum.state().quorate();
+            listeners.notifyEach(listener -> listener.quorumChanged(quorate, nodes));
+        }
+    }
+
+    /** Returns whether the count has enough votes, and the lease covers its ring now. */
+    boolean isQuorate(VoteCount count) {
+        return count.isQuorate() && quorum.lease().covers(count.ring());
+    }
+
+    private void reportVotes() {
+        if (session != null) {
+            NodeControl node = session.ring.control();
+            node.reportVotes(ReportedVotes.of(session.count, node.configuration()));
+        }
     }
 
     /**
@@ -392,6 +410,9 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
     public void stateChanged() {
         if (session != null) {
             keys.update(session.count);
+        }
+        if (!synchronising) {
+            reportVotes();
         }
     }
 

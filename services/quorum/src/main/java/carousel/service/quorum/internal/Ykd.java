@@ -26,6 +26,11 @@ import org.slf4j.LoggerFactory;
  * sends an attempt to form the next primary component. A member becomes quorate only when it has all attempts.
  */
 final class Ykd {
+    /** Receives the quorum decision. */
+    interface Decision {
+        void decided(boolean quorate, RingId ring, List<Integer> members);
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger("YKD");
 
     private enum Step {
@@ -35,7 +40,7 @@ final class Ykd {
     }
 
     private final GroupService.Sender sender;
-    private final VotequorumService.Decision decision;
+    private final Decision decision;
     private final Queue<ByteBuffer> unsent = new ArrayDeque<>();
     private final Map<Integer, YkdState> states = new HashMap<>();
     private final Set<Integer> attempts = new HashSet<>();
@@ -44,7 +49,7 @@ final class Ykd {
     private RingId ring = RingId.NONE;
     private Set<Integer> members = Set.of();
 
-    Ykd(GroupService.Sender sender, VotequorumService.Decision decision) {
+    Ykd(GroupService.Sender sender, Decision decision) {
         this.sender = sender;
         this.decision = decision;
     }

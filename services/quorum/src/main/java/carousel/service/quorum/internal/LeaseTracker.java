@@ -1,0 +1,107 @@
+package carousel.service.quorum.internal;
+
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.api.totem.Lease;
+import carousel.api.totem.LeaseListener;
+import carousel.api.totem.RingId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the node's lease, answers from any thread whether it covers a ring, and signals when that may have changed
+ * (protocol rule O-3). An answer depends only on the clock, so it is right even while the event loop does not run.
+ */
+final class LeaseTracker {
+    private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
+
+    private final Runnable changed;
+
+    /** Guarded by this, which also keeps the calls of a listener from running concurrently. */
+    private final List<LeaseListener> listeners = new ArrayList<>();
+
+    private volatile Lease lease = Lease.NOT_REQUIRED;
+    private volatile @Nullable EventLoop loop;
+    private @Nullable LoopTimer expiry;
+
+    /** Creates a tracker that runs {@code changed} on the event loop when the result of {@link #covers} may change. */
+    LeaseTracker(Runnable changed) {
+        this.changed = changed;
+    }
+
+    void attach(EventLoop nodeLoop, Lease current) {
+        loop = nodeLoop;
+        expiry = nodeLoop.newTimer(this::expired);
+        set(current);
+    }
+
+    /** Ends the lease, because its renewals will no longer arrive here. */
+    void detach() {
+        EventLoop clock = loop;
+        if (clock != null && !lease.hasEnded(clock.nanoTime())) {
+            set(new Lease(lease.times(), clock.nanoTime(), lease.firstRingSequence()));
+        }
+        if (expiry != null) {
+            expiry.cancel();
+        }
+    }
+
+    /** Applies a new lease. A gap before it is reported first, because a query may have seen that gap. */
+    void update(Lease next) {
+        changed.run();
+        set(next);
+        changed.run();
+    }
+
+    private synchronized void set(Lease next) {
+        lease = next;
+        startTimer();
+        for (int i = 0; i < listeners.size(); i++) {
+            call(listeners.get(i));
+        }
+    }
+
+    private void startTimer() {
+        EventLoop clock = loop;
+        if (clock == null || expiry == null) {
+            return;
+        }
+        long remainingNanos = lease.endNanos() - clock.nanoTime();
+        if (lease.isRequired() && remainingNanos > 0) {
+            expiry.start(remainingNanos);
+        } else {
+            expiry.cancel();
+        }
+    }
+
+    private void expired() {
+        startTimer(); // in case the timer was early by the clock
+        changed.run();
+    }
+
+    /** Returns whether a node that has enough votes in this ring may report quorum now. Thread-safe. */
+    boolean covers(RingId ring) {
+        EventLoop clock = loop;
+        return clock != null && lease.covers(ring, clock.nanoTime());
+    }
+
+    synchronized void addListener(LeaseListener listener) {
+        listeners.add(listener);
+        call(listener);
+    }
+
+    synchronized void removeListener(LeaseListener listener) {
+        listeners.remove(listener);
+    }
+
+    private void call(LeaseListener listener) {
+        try {
+            listener.leaseChanged(lease);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("A lease listener failed: {}", listener, e);
+        }
+    }
+}
