@@ -12,6 +12,8 @@ import carousel.api.service.NodeControl;
 import carousel.api.service.NodeStatistics;
 import carousel.api.service.PendingReload;
 import carousel.api.service.ServiceContext;
+import carousel.api.totem.Lease;
+import carousel.api.totem.Votes;
 import carousel.engine.internal.reload.ConfigurationChanges;
 import carousel.engine.internal.reload.RunningConfiguration;
 import java.nio.ByteBuffer;
@@ -155,5 +157,15 @@ final class EngineServiceContext implements ServiceContext, NodeControl {
     @Override
     public void reportQuorum(boolean quorate) {
         node.ring().totem().setQuorate(quorate);
+    }
+
+    @Override
+    public void reportVotes(Votes votes) {
+        node.ring().totem().setVotes(votes);
+    }
+
+    @Override
+    public Lease lease() {
+        return node.ring().totem().lease();
     }
 }

@@ -17,6 +17,8 @@ import carousel.api.service.ClusterService;
 import carousel.api.service.GroupService;
 import carousel.api.service.NodeFailureListener;
 import carousel.api.totem.ConfigurationChange;
+import carousel.api.totem.Lease;
+import carousel.api.totem.LeaseListener;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingStore;
 import carousel.api.totem.Totem;
@@ -121,11 +123,10 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         ring = new RingOverLinks(configuration, loop, knetFactory, totemFactory, ringStore, this);
         knet = ring.knet();
         totem = ring.totem();
-        FileOperations files =
-                new FileOperations(loop, () -> configuration().totem().tokenMillis());
+        FileOperations files = new FileOperations(loop, this::toleratedPauseMillis);
         live = new RunningConfiguration(configuration, knet, totem, new LogChanges(files, owner::log));
         synchronisation = new Synchronisation(totem, loop, this::synchronised);
-        schedulingWatch = new SchedulingMonitor(loop, configuration.totem().tokenMillis());
+        schedulingWatch = new SchedulingMonitor(loop, this::toleratedPauseMillis);
         changes = new ConfigurationChanges(owner, live, loop, files, this);
         hostNames = new HostNameTracker(live, knet::links, owner::lookUp, this, loop);
         port = new EngineServiceContext(
@@ -302,6 +303,21 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     }
 
     @Override
+    public void leaseChanged(Lease lease) {
+        schedulingWatch.toleratedPauseChanged();
+        services.each(service -> {
+            if (service instanceof LeaseListener listener) {
+                listener.leaseChanged(lease);
+            }
+        });
+    }
+
+    private long toleratedPauseMillis() {
+        long millis = totem.lease().times().toleratedPauseMillis();
+        return millis > 0 ? millis : configuration().totem().tokenMillis(); // a satellite has no ring timers
+    }
+
+    @Override
     public void sendQueueAvailable() {
         if (synchronisation.isComplete()) {
             eachSynchronised(ClusterService::sendQueueAvailable);
@@ -426,7 +442,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
 
     @Override
     public void changed(ReloadPlan change, BiConsumer<ClusterService, ReloadPlan> notification) {
-        schedulingWatch.setTokenMillis(change.next().totem().tokenMillis());
+        schedulingWatch.toleratedPauseChanged();
         hostNames.schedule();
         services.reportIdConflicts(change.next());
         services.each(service -> notification.accept(service, change));

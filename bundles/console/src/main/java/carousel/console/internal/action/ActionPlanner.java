@@ -14,6 +14,7 @@ import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.NodeStatus;
+import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.RingState;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
@@ -175,7 +176,8 @@ public final class ActionPlanner {
         if (link.hostId() == status.nodeId() || !link.active() || settings == null) {
             return false;
         }
-        return settings.pingTimeoutMillis() >= configuration.totem().tokenMillis()
+        FailoverTimes times = Blocking.result(services.node().failoverStatus()).times();
+        return settings.pingTimeoutMillis() >= times.toleratedPauseMillis()
                 || link.statistics().upTimesNanos().stream().anyMatch(up -> link.lastPongNanos() - up < NEW_LINK_NANOS);
     }
 

@@ -7,6 +7,7 @@ import carousel.api.service.SchedulingMiss;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,29 +19,31 @@ import org.slf4j.LoggerFactory;
 public final class SchedulingMonitor {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final long NANOS_PER_MILLISECOND = 1_000_000;
-    private static final int CHECKS_PER_TOKEN = 3;
+    private static final int CHECKS_PER_PAUSE = 3;
     private static final double THRESHOLD = 0.8;
 
     private final EventLoop loop;
     private final ArrayDeque<SchedulingMiss> misses = new ArrayDeque<>();
-    private long tokenMillis;
+    private final LongSupplier toleratedPauseMillis;
+
+    /** The tolerated pause for which the timer was started. */
+    private long pauseMillis;
+
     private final LoopTimer timer;
     private long lastNanos;
 
-    public SchedulingMonitor(EventLoop loop, long tokenMillis) {
+    public SchedulingMonitor(EventLoop loop, LongSupplier toleratedPauseMillis) {
         this.loop = loop;
-        this.tokenMillis = tokenMillis;
+        this.toleratedPauseMillis = toleratedPauseMillis;
         timer = loop.newTimer(this::check);
     }
 
     /**
-     * Sets the token timeout, and restarts the check timer if it has changed. Otherwise the timer's old, longer
-     * interval could be reported as a scheduling pause.
+     * Restarts the check timer if the tolerated pause has changed. Otherwise the timer's old, longer interval could be
+     * reported as a scheduling pause.
      */
-    public void setTokenMillis(long millis) {
-        boolean isOther = tokenMillis != millis;
-        tokenMillis = millis;
-        if (isOther && timer.isRunning()) {
+    public void toleratedPauseChanged() {
+        if (timer.isRunning() && pauseMillis != toleratedPauseMillis.getAsLong()) {
             start();
         }
     }
@@ -56,7 +59,8 @@ public final class SchedulingMonitor {
 
     public void start() {
         lastNanos = loop.nanoTime();
-        timer.start(tokenMillis * NANOS_PER_MILLISECOND / CHECKS_PER_TOKEN);
+        pauseMillis = toleratedPauseMillis.getAsLong();
+        timer.start(pauseMillis * NANOS_PER_MILLISECOND / CHECKS_PER_PAUSE);
     }
 
     public void stop() {
@@ -85,7 +89,7 @@ public final class SchedulingMonitor {
     @Nullable
     String warning(long elapsedNanos, long nowEpochMillis) {
         double elapsedMillis = (double) elapsedNanos / NANOS_PER_MILLISECOND;
-        double thresholdMillis = tokenMillis * THRESHOLD;
+        double thresholdMillis = pauseMillis * THRESHOLD;
         return elapsedMillis <= thresholdMillis
                 ? null
                 : String.format(

@@ -22,23 +22,16 @@ final class FailoverConfiguration {
         if (!isAdaptive(configuration)) {
             return FailoverSettings.OFF;
         }
-        Map<Integer, Integer> votes = votes(configuration);
+        // The quorum service reports the real votes. Without that service, all nodes count alike.
+        Map<Integer, Integer> votes = new TreeMap<>();
+        configuration.nodes().forEach(node -> votes.put(node.nodeId(), 1));
         return new FailoverSettings(
                 true,
                 baseTokenMillis(configuration),
                 evictionMillis(configuration),
                 number(configuration, "totem.quarantine_time", FailoverSettings.DEFAULT_QUARANTINE_MILLIS),
                 votes,
-                expectedVotes(configuration.quorum(), votes),
-                hasTieBreaker(configuration.quorum()));
-    }
-
-    private static boolean hasTieBreaker(QuorumConfiguration quorum) {
-        return quorum.device() != null
-                || quorum.autoTieBreaker()
-                || quorum.lastManStanding()
-                || quorum.allowDownscale()
-                || quorum.provider() == QuorumConfiguration.Provider.YKD;
+                votes.size());
     }
 
     static ConnectivitySettings forLinks(ClusterConfiguration configuration) {
@@ -80,10 +73,7 @@ final class FailoverConfiguration {
         return votes;
     }
 
-    /**
-     * Returns the cluster's total votes, including those of a quorum device. If the settings disagree, the higher total
-     * is used, so that any nodes with more than half of it are sure to be quorate, even without the device's vote.
-     */
+    /** Returns the cluster's total votes for the digest, which must be the same in all releases. */
     private static int expectedVotes(QuorumConfiguration quorum, Map<Integer, Integer> votes) {
         long total = votes.values().stream().mapToLong(Integer::longValue).sum();
         QuorumConfiguration.Device device = quorum.device();

@@ -17,49 +17,49 @@ import org.slf4j.LoggerFactory;
  * Runs the file operations of a configuration change in order, on another thread. Call it only on the event loop.
  *
  * <p>The event loop waits for each operation, because a Corosync daemon switches to a new cluster key as soon as the
- * token returns, so this node must read the key before it forwards the token. The wait is shorter than the token
- * timeout, so that a stalled disk does not get the node evicted.
+ * token returns, so this node must read the key before it forwards the token. The wait is shorter than the pause
+ * that the ring tolerates, so that a stalled disk does not get the node evicted.
  */
 public final class FileOperations {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final long IDLE_SECONDS = 5;
 
     /**
-     * How long the event loop waits for an operation: the token timeout divided by the given number. All waits of one
-     * reload together stay below the token timeout.
+     * How long the event loop waits for an operation: the tolerated pause divided by the given number. All waits of
+     * one reload together stay below that pause.
      */
     enum Wait {
         /** For reading corosync.conf and the cluster key, because a node that gets the key late leaves the ring. */
         LONG(2),
         SHORT(5);
 
-        private final int perTokenTimeout;
+        private final int perToleratedPause;
 
-        Wait(int perTokenTimeout) {
-            this.perTokenTimeout = perTokenTimeout;
+        Wait(int perToleratedPause) {
+            this.perToleratedPause = perToleratedPause;
         }
     }
 
     private final EventLoop loop;
     private final Executor thread;
-    private final LongSupplier tokenMillis;
+    private final LongSupplier toleratedPauseMillis;
 
     /** The last operation that the event loop gave up waiting for. */
     private CompletableFuture<?> overdue = CompletableFuture.completedFuture(null);
 
     /** Creates an instance whose worker thread exits when it is idle. */
-    public FileOperations(EventLoop loop, LongSupplier tokenMillis) {
+    public FileOperations(EventLoop loop, LongSupplier toleratedPauseMillis) {
         this(
                 loop,
                 new ThreadPoolExecutor(
                         0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), FileOperations::newThread),
-                tokenMillis);
+                toleratedPauseMillis);
     }
 
-    FileOperations(EventLoop loop, Executor thread, LongSupplier tokenMillis) {
+    FileOperations(EventLoop loop, Executor thread, LongSupplier toleratedPauseMillis) {
         this.loop = loop;
         this.thread = thread;
-        this.tokenMillis = tokenMillis;
+        this.toleratedPauseMillis = toleratedPauseMillis;
     }
 
     private static Thread newThread(Runnable task) {
@@ -95,7 +95,7 @@ public final class FileOperations {
     }
 
     private boolean await(String description, Wait wait, CompletableFuture<?> result) {
-        long waitMillis = tokenMillis.getAsLong() / wait.perTokenTimeout;
+        long waitMillis = toleratedPauseMillis.getAsLong() / wait.perToleratedPause;
         try {
             result.get(waitMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

@@ -6,6 +6,7 @@ import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
+import carousel.api.totem.FailoverTimes;
 import carousel.text.Json.JsonObject;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,14 @@ final class DoctorJson {
                 .withNode("node_id", diagnosis.localNodeId())
                 .with("members", unsigned(diagnosis.members()))
                 .with("failover", label(diagnosis.failover().mode()));
+        FailoverTimes times = diagnosis.failover().times();
+        if (!times.equals(FailoverTimes.UNKNOWN)) {
+            json.with("guarantee", label(times.guarantee()))
+                    .with("failover_ms", times.failoverMillis())
+                    .with("device_wait_ms", times.deviceWaitMillis())
+                    .with("overlap_ms", times.overlapMillis())
+                    .with("tolerated_pause_ms", times.toleratedPauseMillis());
+        }
         if (quorum != null) {
             json.with("quorum", quorum.json());
         }

@@ -7,6 +7,7 @@ import carousel.api.knet.PathReport;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
 import carousel.api.totem.FailoverStatus;
+import carousel.api.totem.FailoverTimes;
 import carousel.text.Printable;
 import carousel.text.TextTable;
 import java.util.ArrayList;
@@ -41,6 +42,9 @@ final class DoctorText {
             lines.add(line("Quorum", quorum.text()));
         }
         lines.add(line("Failover", failover(diagnosis.failover())));
+        if (!diagnosis.failover().times().equals(FailoverTimes.UNKNOWN)) {
+            lines.add(line("Guarantee", guarantee(diagnosis.failover().times())));
+        }
         SortedMap<Integer, Map<Position, String>> links = cellsByLink(diagnosis);
         links.forEach((number, cells) -> lines.add("\n" + matrix(diagnosis, number, cells)));
         if (!links.isEmpty()) {
@@ -66,10 +70,27 @@ final class DoctorText {
     }
 
     private static String failover(FailoverStatus status) {
-        return switch (status.mode()) {
-            case FAST -> "fast; a silent node is evicted after " + status.evictionMillis() + " ms";
+        String mode = switch (status.mode()) {
+            case FAST -> "fast";
             case MIXED -> "Corosync's timing, because not all members support fast failover";
             case COROSYNC -> "Corosync's timing";
+        };
+        FailoverTimes times = status.times();
+        if (times.equals(FailoverTimes.UNKNOWN)) {
+            return mode;
+        }
+        return mode + "; a failed node is removed in about " + times.failoverMillis() + " ms"
+                + (times.deviceWaitMillis() == 0
+                        ? ""
+                        : ", and the quorum device can take up to " + times.deviceWaitMillis() + " ms more")
+                + "; pauses of up to " + times.toleratedPauseMillis() + " ms are tolerated";
+    }
+
+    private static String guarantee(FailoverTimes times) {
+        return switch (times.guarantee()) {
+            case LEASE -> "lease; two partitions are never quorate at the same time";
+            case TIMEOUTS -> "timeouts; two partitions can be quorate for up to " + times.overlapMillis() + " ms";
+            case NONE -> "none; both sides of a partition stay quorate";
         };
     }
 
