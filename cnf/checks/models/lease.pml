@@ -1,5 +1,5 @@
 /*
- * A model of the quorum lease, rules B-1 to B-6 in docs/protocol/totem-protocol.md. cnf/checks/check-model runs it, and
+ * A model of the quorum lease, rules O-1 to O-6 in docs/protocol/totem-protocol.md. cnf/checks/check-model runs it, and
  * docs/protocol/lease-model.md states what it covers.
  *
  * There is no failure detector: a node may commit any ring that the gate allows, at any time. No step is ever forced,
@@ -42,7 +42,7 @@ c_decl {
 
 /*
  * Every time is a countdown on its owner's clock. In one step of real time, a slow clock advances by one tick and a
- * fast clock by two. The margin for this drift (B-2) is one half, where the real one for 1 % is 98 %.
+ * fast clock by two. The margin for this drift (O-2) is one half, where the real one for 1 % is 98 %.
  */
 #define FAST 2
 #define LONGEST_PROMISE (FAST * leaseTicks)
@@ -51,7 +51,7 @@ c_decl {
 typedef Node {
     byte committed; /* The last committed ring. Only holders remain as its members once it is not `forming`. */
     byte abandoned; /* The ring before it. Used only without the second rotation. */
-    byte wait;      /* The rest of the wait after a restart (B-5). */
+    byte wait;      /* The rest of the wait after a restart (O-5). */
     byte settled;   /* The nodes that have reported that they are past their own wait. */
     bit forming     /* Whether the other members may still commit the ring. */
 }
@@ -112,7 +112,7 @@ inline printNodes(nodeSet) {
     printf("\n")
 }
 
-/* B-3: sets `holds` to whether holder h has unexpired promises from a quorum. */
+/* O-3: sets `holds` to whether holder h has unexpired promises from a quorum. */
 inline countPromises(h) {
     set = BIT(h);
     for (j : 0 .. nodes - 1) { set = set | (holder[h].from[j].held > 0) << j }
@@ -143,7 +143,7 @@ inline check() {
     assert(goalNotReached)
 }
 
-/* B-5: a waiting node learns of every settled node as early as possible, which opens its gate most often. */
+/* O-5: a waiting node learns of every settled node as early as possible, which opens its gate most often. */
 inline reportSettled() {
     set = 0;
     for (i : 0 .. nodes - 1) { set = set | (node[i].wait == 0) << i }
@@ -165,7 +165,7 @@ inline forgetFailedRings() {
     }
 }
 
-/* B-4 and B-5: whether node n may commit a ring with these members. */
+/* O-4 and O-5: whether node n may commit a ring with these members. */
 #define OWES(x) ((x) < holders && !HAS(members, x) && holder[x].from[n].given)
 #define IS_REPRESENTATIVE ((members & (BIT(n) - 1)) == 0)
 #define PROMISES_ALLOW (!OWES(0) && !OWES(1) || noGate || noForwardGate && !IS_REPRESENTATIVE)
@@ -240,7 +240,7 @@ proctype Ring(byte members) {
     od
 }
 
-/* B-2 */
+/* O-2 */
 #define MAY_ACCEPT (X.installed && !X.leaving && PROMISE.pongTicks > PROMISE.held && \
         (PROMISE.pongSince <= SEQUENCE(X.installed) || noSince) && \
         (SEQUENCE(X.installed) <= PROMISE.pongCurrent || noCurrent))
@@ -257,7 +257,7 @@ inline dropPong(promise) {
     promise.pongTicks = 0; promise.pongSince = 0; promise.pongCurrent = 0
 }
 
-/* B-1: node n responds to a ping that holder x sent `age` ticks ago. */
+/* O-1: node n responds to a ping that holder x sent `age` ticks ago. */
 inline givePromise() {
     printf("node %d promises node %d %d ticks\n", n, x, FAST * ticks);
     PROMISE.given = (PROMISE.given > FAST * ticks && !noLatestEnd -> PROMISE.given : FAST * ticks);
