@@ -34,7 +34,7 @@ final class NodeLinks implements KnetListener {
         this.layer = layer;
         nodeId = node.id();
         allNodeIds = simulation.nodes().stream().map(SimulatedNode::id).toList();
-        transport = new SimulatedTransport(simulation.network, node);
+        transport = new SimulatedTransport(simulation.network, node, isDaemon());
         KnetFactory factory = isOlder() ? OlderRelease.knet(transport) : currentKnet(transport);
         knet = factory.open(KnetSettings.defaults(nodeId), loop, this);
     }

@@ -7,6 +7,8 @@ import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
+import carousel.knet.internal.wire.Header;
+import carousel.knet.internal.wire.Ping;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -24,9 +26,11 @@ final class SimulatedTransport implements TransportProvider {
 
     private final SimulatedNetwork network;
     private final SimulatedNode node;
+    private final boolean isDaemon;
     private final @Nullable Endpoint[] endpoints = new @Nullable Endpoint[Knet.MAX_LINKS];
 
-    SimulatedTransport(SimulatedNetwork network, SimulatedNode node) {
+    SimulatedTransport(SimulatedNetwork network, SimulatedNode node, boolean isDaemon) {
+        this.isDaemon = isDaemon;
         this.network = network;
         this.node = node;
     }
@@ -37,6 +41,13 @@ final class SimulatedTransport implements TransportProvider {
             return new InetSocketAddress(InetAddress.getByAddress(bytes), PORT);
         } catch (UnknownHostException e) {
             throw new AssertionError("Four bytes are always a valid address.", e);
+        }
+    }
+
+    /** Makes the peers take this node for a daemon. They would otherwise take it for an older Carousel node. */
+    private static void removeCarouselMark(ByteBuffer packet) {
+        if (Header.type(packet, 0) == Header.TYPE_PING) {
+            packet.putInt(Ping.MARK_OFFSET, 0);
         }
     }
 
@@ -138,6 +149,9 @@ final class SimulatedTransport implements TransportProvider {
                 } else {
                     byte[] packet = new byte[length];
                     packets.get(at, packet);
+                    if (isDaemon) {
+                        removeCarouselMark(ByteBuffer.wrap(packet));
+                    }
                     network.sendPacket(node, peer, endpoint.link, packet);
                 }
             }

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -31,6 +34,20 @@ class SwarmTest {
     void satellitesReceiveTheSameMessagesAsTheirParents() {
         ProgramRun run = ProgramRun.of("--satellites", "6", "--seeds", "15", "--minutes", "0.4", "--first", "200001");
         assertEquals(0, run.status(), run.toString());
+    }
+
+    /** The clock of the isolated node is far too slow, so its lease outlasts the promises. */
+    @Test
+    void listsEveryFailingSeedByProperty(@TempDir Path directory) throws IOException {
+        Path scenario = Files.write(
+                directory.resolve("scenario"),
+                List.of("links 1", "traffic none", "seconds 12", "at 5 partition 3", "at 5 drift 3 -50%"));
+
+        ProgramRun run = ProgramRun.of("--scenario", scenario.toString(), "--seeds", "12");
+
+        assertEquals(1, run.status(), run.toString());
+        assertTrue(run.out().startsWith("V-1: 1 2 3 4 5 6 7 8 9 10 11 12"), run.toString());
+        assertTrue(run.err().contains("seed 12: V-1: node 3 is quorate"), run.toString());
     }
 
     static List<String> regressions() throws IOException {

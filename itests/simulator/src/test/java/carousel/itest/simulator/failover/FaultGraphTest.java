@@ -32,6 +32,18 @@ class FaultGraphTest {
     }
 
     @Test
+    void countsVotesInsteadOfNodes() {
+        FaultGraph weighted = new FaultGraph(3, 1, 1, 0);
+        weighted.addNode(1);
+        weighted.addNode(2);
+        assertEquals("{0, 3}", weighted.blameless().toString());
+
+        weighted.clear();
+        weighted.addNode(0);
+        assertEquals("{}", weighted.healthyMajority().toString());
+    }
+
+    @Test
     void protectsNoNodeWithoutAHealthyMajority() {
         for (int node = 0; node < 3; node++) {
             graph.addNode(node);

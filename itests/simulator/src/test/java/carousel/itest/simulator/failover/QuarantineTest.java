@@ -1,6 +1,7 @@
 package carousel.itest.simulator.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itest.simulator.plan.Experiment;
@@ -16,8 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks which faults cause a quarantine, with the real link layer. Each run also checks properties W-1 to W-5. */
+/** Checks which faults cause a quarantine, with the real link layer. Each run also checks all properties. */
 class QuarantineTest {
+    /** The time in which links come up and rings merge. */
+    private static final long RETURN_MILLIS = 5000;
+
+    /** The nodes sample the health of a path this often, so they can miss the end of its fault by this much. */
+    private static final long SAMPLE_MILLIS = 200;
+
     private static Probe.Result run(List<String> scenario, long seed) throws PlanFormatException {
         Plan plan = PlanReader.read(scenario, 0, 0);
         Experiment experiment = new Experiment(plan, seed, new TotemComponent(plan.start()));
@@ -32,12 +39,12 @@ class QuarantineTest {
 
     @ParameterizedTest
     @CsvSource({"3, 63, 1", "3, 70, 2", "3, 70, 7", "5, 63, 1", "5, 70, 1", "5, 70, 6"})
-    void extremeLossQuarantinesTheNode(int nodes, int lossPercent, long seed) throws PlanFormatException {
+    void extremeLossCausesNoLongerGapThanAnEviction(int nodes, int lossPercent, long seed) throws PlanFormatException {
         String loss = "at 20 loss " + lossPercent + "% ";
 
         Probe.Result result = run("nodes " + nodes + "; seconds 32; " + loss + "from 3; " + loss + "to 3", seed);
 
-        assertEquals(nodes - 1, result.members(), result.toString());
+        assertTrue(result.longestGapMillis() <= 4500, result.toString());
     }
 
     @ParameterizedTest
@@ -48,13 +55,48 @@ class QuarantineTest {
         assertTrue(result.longestGapMillis() <= 4500, result.toString());
     }
 
-    /** Each outage ends before Corosync's timeouts do, and the links come up before the next one begins. */
-    @ParameterizedTest
-    @ValueSource(strings = {"5", "1 2 3 4"})
-    void flappingNodeStallsAMixedRingOnlyOnce(String daemons) throws PlanFormatException {
-        String steps = "nodes 5; seconds 48; at 20 partition 5; at 29 heal; at 34 partition 5; at 43 heal; daemons ";
+    /** Returns scenario lines that cut the network again and again, from second 20 on. */
+    private static String outages(String partition, int count, double seconds, int periodSeconds) {
+        StringBuilder steps = new StringBuilder();
+        for (int start = 20; start < 20 + count * periodSeconds; start += periodSeconds) {
+            steps.append("; at " + start + " partition " + partition + "; at " + (start + seconds) + " heal");
+        }
+        return steps.toString();
+    }
 
-        assertEquals(1, run(steps + daemons, 1).ringChanges());
+    @Test
+    void delaysTheReturnFromTheSecondEvictionOnWithoutDoubling() throws PlanFormatException {
+        LinkRun run = LinkRun.of("seconds 120" + outages("3", 4, 6, 25));
+
+        assertTrue(run.ringMillis(26_000, 1, 2, 3) < 26_000 + RETURN_MILLIS, run::toString);
+        for (long healMillis = 51_000; healMillis <= 101_000; healMillis += 25_000) {
+            long outMillis = run.ringMillis(healMillis, 1, 2, 3) - healMillis;
+            assertTrue(outMillis >= 10_000 - SAMPLE_MILLIS && outMillis < 10_000 + RETURN_MILLIS, run::toString);
+        }
+    }
+
+    @Test
+    void interruptionsShorterThanTheTokenTimeoutChangeNothing() throws PlanFormatException {
+        LinkRun run = LinkRun.of("seconds 80" + outages("3", 5, 2.2, 12));
+
+        assertFalse(run.hadRingChange(), run::toString);
+        assertEquals(List.of(), run.nodesThatLostQuorum());
+    }
+
+    @Test
+    void outagesOfTheWholeNetworkCountForNoNode() throws PlanFormatException {
+        LinkRun run = LinkRun.of("set quarantine_time 60000; seconds 95" + outages("1 | 2 | 3", 5, 5, 15));
+
+        assertEquals(List.of(1, 2, 3), run.nodesThatLostQuorum());
+        assertTrue(run.ringMillis(85_000, 1, 2, 3) < 85_000 + RETURN_MILLIS, run::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"daemons 1", "older 1"})
+    void mixedRingQuarantinesNoNode(String others) throws PlanFormatException {
+        LinkRun run = LinkRun.of(others + "; set quarantine_time 60000; seconds 95" + outages("3", 3, 12, 25));
+
+        assertTrue(run.ringMillis(82_000, 1, 2, 3) < 82_000 + RETURN_MILLIS, run::toString);
     }
 
     @Test

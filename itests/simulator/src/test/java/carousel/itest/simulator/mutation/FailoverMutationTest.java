@@ -13,41 +13,96 @@ import carousel.totem.internal.TotemComponent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each property of failure detection holds in a scenario, and fails in the same scenario after a deliberate bug. */
+/** Each property of failure detection and quorum holds in a scenario, and fails in the same scenario after a deliberate bug. */
 class FailoverMutationTest {
     private static final String CLUSTER = "nodes 3; links 1; traffic 1/s; seconds 35; at 0 start all; ";
+    private static final String MERGE_DURING_CUT =
+            "set consensus 4400; seconds 55; at 20 partition 3; at 40 heal; at 40 partition 1";
 
     @TempDir
     Path directory = Path.of("");
 
     static List<Arguments> cases() {
         return List.of(
-                arguments("W-1", Mistakes.EARLY_EVICTION, "at 20 pause 3 2600 ms"),
-                arguments("W-2", Mistakes.LATE_WITHDRAWAL, "at 20 partition 3"),
-                arguments("W-3", Mistakes.EARLY_EVICTION_OF_A_DAEMON, "daemons 3; at 20 partition 3"),
+                // The loss puts node 1 at fault, so that its early eviction does not violate W-7 first.
+                arguments("V-1", FailoverMistakes.NO_GATE, MERGE_DURING_CUT + "; at 39 loss 1% from 1"),
+                arguments(
+                        "V-1",
+                        FailoverMistakes.NO_WAIT_AFTER_RESTART,
+                        "set token_coefficient 0; set consensus 1000; at 25 partition 3; at 25 restart 1; at 25 restart 2"),
+                arguments("V-2", FailoverMistakes.NO_OVERLAP_PUBLISHED, "daemons 2; " + MERGE_DURING_CUT),
+                arguments("W-2", FailoverMistakes.LATE_WITHDRAWAL, "at 20 partition 3"),
+                arguments("W-3", FailoverMistakes.EARLY_EVICTION_OF_A_DAEMON, "daemons 3; at 20 partition 3"),
                 arguments(
                         "W-4",
-                        Mistakes.QUARANTINE_COSTS_QUORUM,
-                        "set quarantine_time 120000; seconds 90; at 20 partition 3; at 26 heal; at 36 partition 3;"
-                                + " at 42 heal; at 55 poweroff 1"),
-                arguments("W-5", Mistakes.NO_FAST_EVICTION, "at 20 poweroff 3"));
+                        FailoverMistakes.SELF_QUARANTINE,
+                        "set quarantine_time 120000; seconds 60; at 20 partition 3; at 26 heal; at 30 poweroff 1"),
+                arguments("W-5", FailoverMistakes.NO_FAST_EVICTION, "at 20 poweroff 3"),
+                arguments("W-6", FailoverMistakes.LEASE_SHORTER_THAN_RENEWAL, "traffic none"),
+                arguments("W-7", FailoverMistakes.LEASE_SHORTER_THAN_TOKEN, "at 20 partition 3; at 22.6 heal"),
+                arguments("W-8", FailoverMistakes.NO_PROMISE_ACCEPTED, "traffic none"),
+                arguments(
+                        "W-9",
+                        FailoverMistakes.SELF_QUARANTINE,
+                        "set quarantine_time 60000; at 20 partition 1 | 2 | 3; at 25 heal"));
     }
 
     @ParameterizedTest
     @MethodSource("cases")
     void detectsTheBug(String property, Mutation bug, String steps)
             throws IOException, PlanFormatException, ReflectiveOperationException {
-        Plan plan = PlanReader.read(List.of((CLUSTER + steps).split(";", -1)), 0, 0);
-        new Experiment(plan, 1, new TotemComponent()).run();
+        Plan plan = passingPlan(steps);
         try (MutantLoader mutant = MutantLoader.ofTotem(bug, directory)) {
-            Experiment experiment = new Experiment(plan, 1, mutant.factory(plan.start()));
-            Violation violation = assertThrows(Violation.class, experiment::run);
-            assertTrue(String.valueOf(violation.getMessage()).startsWith(property + ":"), violation::toString);
+            assertViolates(property, new Experiment(plan, 1, mutant.factory(plan.start())));
         }
+    }
+
+    @Test
+    void twoPartitionsAreQuorateWithoutTheLease() throws IOException, PlanFormatException {
+        Plan plan = passingPlan("at 20 partition 3; at 20 pause 3 8000 ms");
+        try (MutantLoader mutant = MutantLoader.ofQuorum(FailoverMistakes.NO_LEASE, directory)) {
+            assertViolates("V-1", new Experiment(plan, 1, new TotemComponent(), mutant::counter));
+        }
+    }
+
+    /** The node is paused, so only its lease ends its quorum. */
+    @Test
+    void twoPartitionsAreQuorateIfTheClocksDriftTooFar() throws PlanFormatException {
+        String steps = "at 20 partition 3; at 20 pause 3 8000 ms; at 0 drift 1 +N%; at 0 drift 2 +N%; at 0 drift 3 -N%";
+        passingPlan(steps.replace("N", "1"));
+        assertViolates("V-1", new Experiment(plan(steps.replace("N", "5")), 1, new TotemComponent()));
+    }
+
+    /** The lease is switched off too, because its end would violate W-7 before the eviction violates W-1. */
+    @Test
+    void detectsAnEarlyEviction(@TempDir Path secondDirectory)
+            throws IOException, PlanFormatException, ReflectiveOperationException {
+        Plan plan = passingPlan("at 20 pause 3 2600 ms");
+        try (MutantLoader totem = MutantLoader.ofTotem(FailoverMistakes.EARLY_EVICTION, directory);
+                MutantLoader quorum = MutantLoader.ofQuorum(FailoverMistakes.NO_LEASE, secondDirectory)) {
+            assertViolates("W-1", new Experiment(plan, 1, totem.factory(plan.start()), quorum::counter));
+        }
+    }
+
+    private static Plan plan(String steps) throws PlanFormatException {
+        return PlanReader.read(List.of((CLUSTER + steps).split(";", -1)), 0, 0);
+    }
+
+    /** Returns a plan after it has run without a violation with the real code. */
+    private static Plan passingPlan(String steps) throws PlanFormatException {
+        Plan plan = plan(steps);
+        new Experiment(plan, 1, new TotemComponent()).run();
+        return plan;
+    }
+
+    private static void assertViolates(String property, Experiment experiment) {
+        Violation violation = assertThrows(Violation.class, experiment::run);
+        assertTrue(String.valueOf(violation.getMessage()).startsWith(property + ":"), violation::toString);
     }
 }

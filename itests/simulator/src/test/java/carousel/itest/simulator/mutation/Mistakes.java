@@ -156,39 +156,5 @@ final class Mistakes {
                     "areOthersQuiet && !isWantedElsewhere;",
                     "areOthersQuiet;"));
 
-    static final Mutation EARLY_EVICTION = Mutation.of(
-            "a member is evicted after half the token timeout",
-            "Peers",
-            "void configure(FailoverSettings next) {",
-            """
-            void configure(FailoverSettings given) {
-                FailoverSettings next = new FailoverSettings(given.enabled(), given.baseTokenMillis() / 2,
-                        given.evictionMillis() / 2, given.quarantineMillis(), given.votes(), given.expectedVotes());
-            """);
-
-    static final Mutation LATE_WITHDRAWAL = Mutation.of(
-            "a node without a majority waits for Corosync's timeouts",
-            "Failover",
-            "if (candidates.size() <= 1) {",
-            "if (candidates.size() <= 1 || !published.hasMajority()) {");
-
-    static final Mutation EARLY_EVICTION_OF_A_DAEMON = Mutation.of(
-            "the consensus timeout is shortened although a daemon is a member",
-            "Gathering",
-            "consensusTimer, context.settings.consensusMillis()",
-            "consensusTimer, context.settings.consensusMillis() / (states.failover().isEnabled() ? 4 : 1)");
-
-    static final Mutation QUARANTINE_COSTS_QUORUM = Mutation.of(
-            "a node stays in quarantine although the others need its vote",
-            "Quarantine",
-            "void release(String why) {",
-            "void release(String why) { if (why.contains(\"quor\")) { return; }");
-
-    static final Mutation NO_FAST_EVICTION = Mutation.of(
-            "unresponsive members are evicted only by Corosync's timeouts",
-            "Failover",
-            "states.gathering().fail(failed, GatherReason.MEMBERS_UNRESPONSIVE);",
-            "");
-
     private Mistakes() {}
 }

@@ -1,0 +1,81 @@
+package carousel.itest.simulator.mutation;
+
+/** Deliberate bugs in failure detection and in the lease. */
+final class FailoverMistakes {
+    /** The only one in the quorum service. */
+    static final Mutation NO_LEASE = Mutation.of(
+            "the quorum service ignores the lease", "QuorumService", "!lease.covers(counted.ring())", "false");
+
+    static final Mutation NO_GATE =
+            Mutation.of("a ring is committed despite promises", "CommitGate", "if (waitNanos <= 0) {", "if (true) {");
+
+    static final Mutation NO_WAIT_AFTER_RESTART = Mutation.of(
+            "a restarted node ignores the promises of its previous process",
+            "GivenPromises",
+            "long waitNanos = startWaitNanos(longestNanos);",
+            "long waitNanos = 0;");
+
+    static final Mutation NO_OVERLAP_PUBLISHED = Mutation.of(
+            "a ring without a lease publishes no overlap", "LeaseKeeper", "corosyncMillis + deviceMillis", "0");
+
+    static final Mutation LEASE_SHORTER_THAN_RENEWAL = leaseDividedBy(10);
+
+    static final Mutation LEASE_SHORTER_THAN_TOKEN = leaseDividedBy(2);
+
+    static final Mutation NO_PROMISE_ACCEPTED = Mutation.of(
+            "no promise is accepted", "LeaseKeeper", "held.accept(hostId, pingNanos, pingNanos + countedNanos);", "");
+
+    static final Mutation EARLY_EVICTION = Mutation.of(
+            "a member is evicted after half the token timeout",
+            "Peers",
+            "void configure(FailoverSettings next) {",
+            """
+            void configure(FailoverSettings given) {
+                FailoverSettings next = new FailoverSettings(given.enabled(), given.baseTokenMillis() / 2,
+                        given.evictionMillis() / 2, given.quarantineMillis(), given.votes(), given.expectedVotes());
+            """);
+
+    static final Mutation LATE_WITHDRAWAL = Mutation.of(
+            "a node without a majority waits for Corosync's timeouts",
+            "Failover",
+            "if (candidates.size() <= 1) {",
+            "if (candidates.size() <= 1 || !published.hasMajority()) {");
+
+    static final Mutation EARLY_EVICTION_OF_A_DAEMON = Mutation.of(
+            "the consensus timeout is shortened although a daemon is a member",
+            "Gathering",
+            "consensusTimer, context.settings.consensusMillis()",
+            "consensusTimer, context.settings.consensusMillis() / (states.failover().isEnabled() ? 4 : 1)");
+
+    static final Mutation SELF_QUARANTINE = Mutation.of(
+                    "a node that has lost its majority stays alone for the quarantine time",
+                    "Failover",
+                    "public void installed(NodeSet left, NodeSet lost) {",
+                    """
+                    private Long aloneUntilNanos;
+
+                    public void installed(NodeSet left, NodeSet lost) {
+                        if (!left.isEmpty() && !peers.isMajority(context.members)) {
+                            aloneUntilNanos = context.loop.nanoTime() + peers.settings().quarantineMillis() * 1_000_000;
+                        }
+                    """)
+            .and(
+                    "if (isSettling() ||",
+                    "if ((aloneUntilNanos != null && context.loop.nanoTime() < aloneUntilNanos) || isSettling() ||");
+
+    static final Mutation NO_FAST_EVICTION = Mutation.of(
+            "unresponsive members are evicted only by Corosync's timeouts",
+            "Failover",
+            "states.gathering().fail(failed, GatherReason.MEMBERS_UNRESPONSIVE);",
+            "");
+
+    private FailoverMistakes() {}
+
+    private static Mutation leaseDividedBy(int divisor) {
+        return Mutation.of(
+                "a node counts only 1/" + divisor + " of a promise",
+                "LeaseKeeper",
+                "pingNanos + countedNanos",
+                "pingNanos + countedNanos / " + divisor);
+    }
+}
