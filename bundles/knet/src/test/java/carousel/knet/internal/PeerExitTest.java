@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A peer whose port is closed has exited. A peer that is only silent has not. */
+/** Tests the links to a peer that exits or restarts. */
 class PeerExitTest {
     private static final int UP_MILLIS = 5000;
 
@@ -39,29 +39,10 @@ class PeerExitTest {
     }
 
     @Test
-    void reportsAnExitedPeerWithinASecond() {
+    void takesALinkDownSoonAfterItsPortWasClosed() {
         stopPeer();
         clock.runMillis(1500);
-        assertEquals(List.of("2 down", "2 gone"), node.reachability);
-    }
-
-    @Test
-    void doesNotReportASilentPeer() {
-        network.isClosedPortReported = false;
-        stopPeer();
-        clock.runMillis(20_000);
         assertEquals(List.of("2 down"), node.reachability);
-    }
-
-    @Test
-    void doesNotReportAPeerThatRestartsImmediately() {
-        stopPeer();
-        for (int waitedMillis = 0; node.reachability.isEmpty() && waitedMillis < UP_MILLIS; waitedMillis += 10) {
-            clock.runMillis(10);
-        }
-        peer = start(2, 1);
-        clock.runMillis(UP_MILLIS);
-        assertEquals(List.of("2 down", "2 up"), node.reachability);
     }
 
     private void awaitPeerExit() {
@@ -112,49 +93,19 @@ class PeerExitTest {
     }
 
     @Test
-    void doesNotReportAPeerThatClosesOneAddress() {
+    void stillReachesAPeerThatClosesOneAddress() {
         peer.loop.run(() -> peer.handle.removeLink(1, 0));
         clock.runMillis(20_000);
         assertEquals(List.of(), node.reachability);
     }
 
     @Test
-    void reportsAPeerWithOneCutLinkAndOneClosedPort() {
+    void losesAPeerWithOneCutLinkAndOneClosedPort() {
         network.disconnected.add(TestNode.address(2, 0).getAddress());
         clock.runMillis(20_000);
         assertEquals(List.of(), node.reachability);
         stopPeer();
         clock.runMillis(1500);
-        assertEquals(List.of("2 down", "2 gone"), node.reachability);
-    }
-
-    /** The port is closed on only one address, and packets still arrive on the other. */
-    @Test
-    void doesNotReportAPeerThatClosedOneAddressBeforeTheOtherWasCut() {
-        peer.loop.run(() -> peer.handle.removeLink(1, 0));
-        clock.runMillis(20_000);
-        network.disconnected.add(TestNode.address(2, 1).getAddress());
-        clock.runMillis(20_000);
         assertEquals(List.of("2 down"), node.reachability);
-    }
-
-    /** No packet has arrived since, so the late timeout of the other link does not show that the peer is alive. */
-    @Test
-    void reportsAPeerThatExitsJustAfterTheOtherLinkIsCut() {
-        network.disconnected.add(TestNode.address(2, 1).getAddress());
-        clock.runMillis(400);
-        stopPeer();
-        clock.runMillis(20_000);
-        assertEquals(List.of("2 down", "2 gone"), node.reachability);
-    }
-
-    @Test
-    void reportsAnExitOnce() {
-        stopPeer();
-        clock.runMillis(20_000);
-        assertEquals(List.of("2 down", "2 gone"), node.reachability);
-        peer = start(2, 1);
-        clock.runMillis(UP_MILLIS);
-        assertEquals(List.of("2 down", "2 gone", "2 up"), node.reachability);
     }
 }

@@ -3,12 +3,18 @@ package carousel.engine.internal.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import org.junit.jupiter.api.BeforeEach;
 import carousel.api.service.SchedulingMiss;
 import carousel.itest.doubles.DirectLoop;
 import org.junit.jupiter.api.Test;
 
 class SchedulingMonitorTest {
-    private final SchedulingMonitor watch = new SchedulingMonitor(new DirectLoop(), 3000);
+    private final SchedulingMonitor watch = new SchedulingMonitor(new DirectLoop(), () -> 3000);
+
+    @BeforeEach
+    void start() {
+        watch.start();
+    }
 
     @Test
     void warnsAboutLongPause() {

@@ -136,11 +136,11 @@ class MeasurementTest {
         mesh.run(phaseMillis);
         mesh.drop = packet -> packet.touches(5);
         mesh.runStalled(2000);
-        while (mesh.node(1).unansweredMillis(5) < 3075) {
+        while (mesh.node(1).unansweredMillis(5) < 3025) {
             mesh.node(1).connectivity.probeAll();
             mesh.run(5);
         }
-        assertTrue(mesh.node(2).connectivity.reportedUnansweredNanos(1, 5) >= 3_050_000_000L);
+        assertTrue(mesh.node(2).connectivity.reportedUnansweredNanos(1, 5) >= 3_000_000_000L);
     }
 
     private static long pingsSent(Mesh mesh, int peer) {

@@ -200,11 +200,6 @@ final class Mesh {
         }
 
         @Override
-        public void hostGone(int hostId) {
-            events.add(hostId + " gone");
-        }
-
-        @Override
         public void connectivityChanged() {
             notifications++;
         }

@@ -260,7 +260,7 @@ class RoutingTest {
     }
 
     @Test
-    void transportSwapIsNotMistakenForAnExit() {
+    void recoversImmediatelyFromATransportSwap() {
         Mesh mesh = Mesh.started(3, 1);
         mesh.network.isClosedPortReported = true;
         Mesh.Node node = mesh.node(1);
@@ -275,7 +275,7 @@ class RoutingTest {
 
         node.knet.close();
         mesh.runStalled(1500);
-        assertEquals(List.of("1 unreachable", "1 unreachable", "1 gone"), mesh.node(2).events);
+        assertEquals(List.of("1 unreachable", "1 unreachable"), mesh.node(2).events);
     }
 
     /** Node 3 has Corosync's timing, which normally slows down the recovery of all links. */

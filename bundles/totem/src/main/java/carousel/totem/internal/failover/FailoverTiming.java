@@ -66,7 +66,7 @@ public record FailoverTiming(long tokenNanos, long evictionNanos, boolean isActi
     }
 
     /** Returns the interval at which the lease is renewed (600 ms). It is a whole number of heartbeats. */
-    public long renewalNanos() {
+    private long renewalNanos() {
         return Math.max(1, tokenNanos / 5 / HeartbeatUser.HEARTBEAT_NANOS) * HeartbeatUser.HEARTBEAT_NANOS;
     }
 

@@ -1,7 +1,6 @@
 package carousel.totem.internal.lease;
 
 import carousel.api.knet.Connectivity;
-import carousel.api.knet.HeartbeatUser;
 import carousel.totem.internal.RingContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,16 +15,12 @@ final class HeldPromises {
         final int nodeId;
         long endNanos;
 
-        /** When the newest ping was sent that the peer answered with a promise. */
-        long grantedNanos;
-
         /** When this node last pinged the peer to renew the promise. */
         long requestedNanos;
 
         Promise(int nodeId, long expiredNanos) {
             this.nodeId = nodeId;
             endNanos = expiredNanos;
-            grantedNanos = expiredNanos;
             requestedNanos = expiredNanos;
         }
     }
@@ -60,16 +55,13 @@ final class HeldPromises {
         }
     }
 
-    /** Stores a member's promise, which answers a ping of {@code pingNanos} and lasts until {@code endNanos}. */
-    void accept(int nodeId, long pingNanos, long endNanos) {
+    /** Stores a member's promise that lasts until this time. */
+    void accept(int nodeId, long endNanos) {
         int index = indexOf(nodeId);
         if (index < 0) {
             return;
         }
         Promise promise = promises.get(index);
-        if (pingNanos - promise.grantedNanos > 0) {
-            promise.grantedNanos = pingNanos;
-        }
         if (endNanos - promise.endNanos > 0) {
             promise.endNanos = endNanos;
             for (; index > 0 && endNanos - promises.get(index - 1).endNanos > 0; index--) {
@@ -108,23 +100,20 @@ final class HeldPromises {
     }
 
     /**
-     * Pings just enough members to have recent promises from a majority. Regular pings renew promises too, so a small
-     * ring needs hardly any further ones.
+     * Pings just enough members to have long promises from a majority. Regular pings renew promises too, so a small ring
+     * needs hardly any further ones.
      *
-     * @param renewalNanos the age that a recent promise may reach before the next heartbeat
+     * @param neededNanos how much longer a promise must last to need no renewal now
      */
-    void renew(Connectivity links, long renewalNanos) {
+    void renew(Connectivity links, long neededNanos) {
         long nowNanos = context.loop.nanoTime();
-        long recentSinceNanos = nowNanos - renewalNanos + HeartbeatUser.HEARTBEAT_NANOS / 2;
         long votes = context.votes.of(context.nodeId);
-        for (int i = 0; i < promises.size(); i++) {
-            Promise promise = promises.get(i);
-            if (promise.grantedNanos - recentSinceNanos > 0 && context.members.contains(promise.nodeId)) {
-                votes += context.votes.of(promise.nodeId);
-            }
+        int lasting = 0;
+        for (; lasting < promises.size() && promises.get(lasting).endNanos - nowNanos > neededNanos; lasting++) {
+            votes += context.votes.of(promises.get(lasting).nodeId);
         }
         while (!context.votes.isMajority(votes)) {
-            Promise next = longestUnused(links, recentSinceNanos, nowNanos);
+            Promise next = requestedLongestAgo(links, lasting, nowNanos);
             if (next == null) {
                 return;
             }
@@ -134,20 +123,19 @@ final class HeldPromises {
         }
     }
 
-    /** Returns the voting member without a recent promise that was pinged longest ago, so that members take turns. */
-    private @Nullable Promise longestUnused(Connectivity links, long recentSinceNanos, long nowNanos) {
+    /** Selects a voting member from this index on. The members take turns, so that a silent one is skipped. */
+    private @Nullable Promise requestedLongestAgo(Connectivity links, int fromIndex, long nowNanos) {
         Promise oldest = null;
         long oldestAgeNanos = 0;
-        for (int i = 0; i < promises.size(); i++) {
+        for (int i = fromIndex; i < promises.size(); i++) {
             Promise promise = promises.get(i);
-            long ageNanos = Math.min(nowNanos - promise.grantedNanos, nowNanos - promise.requestedNanos);
-            if (ageNanos > oldestAgeNanos
-                    && promise.grantedNanos - recentSinceNanos <= 0
+            if (nowNanos - promise.requestedNanos >= oldestAgeNanos
+                    && promise.requestedNanos != nowNanos
                     && context.members.contains(promise.nodeId)
                     && context.votes.of(promise.nodeId) > 0
                     && links.hasHeartbeatUser(promise.nodeId)) {
                 oldest = promise;
-                oldestAgeNanos = ageNanos;
+                oldestAgeNanos = nowNanos - promise.requestedNanos;
             }
         }
         return oldest;

@@ -141,7 +141,8 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     private void renew() {
         if (context.running && isMajorityRule() && context.votes.isMajority(context.members)) {
-            held.renew(links(), timing().renewalNanos());
+            // The lease must outlast a tolerated interruption even if that begins just before the next heartbeat.
+            held.renew(links(), timing().silenceNanos() + HEARTBEAT_NANOS / 2);
         }
     }
 
@@ -166,7 +167,7 @@ public final class LeaseKeeper implements HeartbeatUser {
                 && PromiseField.covers(pong, at, context.installedRingId.sequence())) {
             // The peer made the promise after the ping was sent, and its clock may run faster (protocol rule O-2).
             long countedNanos = FailoverTiming.withoutDrift(Math.min(durationNanos, timing().promiseNanos()));
-            held.accept(hostId, pingNanos, pingNanos + countedNanos);
+            held.accept(hostId, pingNanos + countedNanos);
             if (isRequired) {
                 publish(lease.times());
             }

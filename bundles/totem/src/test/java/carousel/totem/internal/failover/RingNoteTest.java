@@ -3,9 +3,10 @@ package carousel.totem.internal.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+import carousel.api.totem.QuarantinedNode;
 import carousel.api.knet.Connectivity;
 import carousel.api.totem.QuarantinedNode.Reason;
-import carousel.totem.internal.failover.LegacyQuarantine.Accusation;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
@@ -15,15 +16,17 @@ class RingNoteTest {
             true,
             false,
             true,
-            false,
-            false,
+            true,
             true,
             -2,
             3000,
-            Reason.SLOW,
-            320,
+            -77,
             Collections.nCopies(RingNote.MAX_RELEASES, 7),
-            Collections.nCopies(RingNote.MAX_ACCUSATIONS, new Accusation(9, Reason.FLAPPING, 10)));
+            Collections.nCopies(RingNote.MAX_REQUESTS, new QuarantinedNode(9, Reason.FLAPPING, 10_000)),
+            Reason.SLOW,
+            320);
+
+    private static final int TRAILER_BYTES = 9;
 
     @Test
     void longestNoteFitsIntoAReportAndRoundTrips() {
@@ -35,9 +38,21 @@ class RingNoteTest {
 
     @Test
     void ignoresTruncatedNotesAndOtherVersions() {
-        for (int length = 0; length < LONGEST.encode().remaining(); length++) {
+        for (int length = 0; length < LONGEST.encode().remaining() - TRAILER_BYTES; length++) {
             assertEquals(RingNote.NONE, RingNote.decode(LONGEST.encode().limit(length)));
         }
         assertEquals(RingNote.NONE, RingNote.decode(LONGEST.encode().put(0, (byte) 2)));
+    }
+
+    /** Release 0.3.0 sets the header's flags 1 and 2 for its own fast eviction, which has no lease. */
+    @Test
+    void neitherHonoursNorSetsTheFastEvictionFlagsOfTheEarlierRelease() {
+        ByteBuffer bytes = LONGEST.encode();
+        assertEquals(0, bytes.get(1) & 3);
+
+        RingNote older = RingNote.decode(bytes.put(1, (byte) (bytes.get(1) | 3)).limit(bytes.limit() - TRAILER_BYTES));
+
+        assertEquals(List.of(false, false), List.of(older.isFast(), older.hasDiscardedPromises()));
+        assertEquals(new QuarantinedNode(4, Reason.SLOW, 320_000), older.ownQuarantine(4));
     }
 }

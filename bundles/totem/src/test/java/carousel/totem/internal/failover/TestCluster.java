@@ -1,5 +1,11 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.knet.HeartbeatUser;
+import carousel.api.knet.PeerKind;
+import carousel.api.totem.Lease;
+import carousel.api.totem.Votes;
+import carousel.api.totem.RingId;
+import java.util.stream.Collectors;
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.Route;
 import carousel.api.totem.ConfigurationChange;
@@ -32,16 +38,30 @@ final class TestCluster {
 
     /** Forms a ring of the nodes 1 to {@code size}, of which the given ones behave like Corosync daemons. */
     TestCluster(int size, Integer... daemons) {
-        List<Integer> ids = IntStream.rangeClosed(1, size).boxed().toList();
-        ids.forEach(id -> members.add(
-                new Member(id, 3000 + 650L * (size - 2), !Set.of(daemons).contains(id))));
-        for (Member member : members) {
-            if (member.isCapable) {
-                member.totem.setFailover(FailoverSettings.defaults(3000, ids));
-            }
-            member.totem.start();
-        }
-        runMillis(3000);
+        IntStream.rangeClosed(1, size)
+                .forEach(id -> members.add(new Member(id, 3000 + 650L * (size - 2), !Set.of(daemons).contains(id))));
+        members.forEach(Member::start);
+        runMillis(5000);
+    }
+
+    /** Returns one vote for each node. */
+    Votes votes(Votes.Rule rule) {
+        Map<Integer, Long> byNode = members.stream().collect(Collectors.toMap(member -> member.id, member -> 1L));
+        return new Votes(rule, byNode, members.size() / 2 + 1, 0);
+    }
+
+    void setRule(Votes.Rule rule) {
+        members.forEach(member -> member.totem.setVotes(votes(rule)));
+    }
+
+    /** Replaces a node by a new process that has only its stored ring sequence. */
+    void restart(int id) {
+        Member old = node(id);
+        old.totem.close();
+        Member next = new Member(id, 3000 + 650L * (members.size() - 2), true);
+        next.storedSequence = old.storedSequence;
+        members.set(id - 1, next);
+        next.start();
     }
 
     Member node(int id) {
@@ -51,6 +71,23 @@ final class TestCluster {
     void runMillis(long millis) {
         for (long end = nowMillis + millis; nowMillis < end; nowMillis += STEP_MILLIS) {
             members.forEach(Member::step);
+            checkQuorum();
+        }
+    }
+
+    /** Checks the invariant of the lease in every step of every test. */
+    private void checkQuorum() {
+        for (Member older : members) {
+            for (Member newer : members) {
+                if (older.isLeased()
+                        && older.isQuorate()
+                        && newer.ringId.sequence() > older.ringId.sequence()
+                        && newer.ring.size() > members.size() / 2
+                        && !newer.ring.contains(older.id)) {
+                    throw new AssertionError("Node " + older.id + " is quorate after the ring " + newer.ring);
+                }
+            }
+            older.hasLostQuorum |= !older.isQuorate();
         }
     }
 
@@ -76,6 +113,15 @@ final class TestCluster {
         final Totem totem;
         final List<List<Integer>> rings = new ArrayList<>();
         List<Integer> ring = List.of();
+        RingId ringId = RingId.NONE;
+        Lease lease = Lease.NOT_REQUIRED;
+
+        /** Set whenever the node is not quorate. */
+        boolean hasLostQuorum;
+
+        /** Whether the node appears to its peers as release 0.3.0. */
+        boolean isOlder;
+
         boolean isCut;
         boolean isCutPlanned;
         boolean isPaused;
@@ -94,6 +140,8 @@ final class TestCluster {
         private final int id;
         private final boolean isCapable;
         private final ManualLoop loop = new ManualLoop();
+        private HeartbeatUser user;
+        private long storedSequence;
         private long resumedAtMillis = -1;
         private long plannedOutageAtMillis = -1;
         private final Map<List<Integer>, Long> reportedSilenceNanos = new HashMap<>();
@@ -106,7 +154,25 @@ final class TestCluster {
         Member(int id, long tokenMillis, boolean isCapable) {
             this.id = id;
             this.isCapable = isCapable;
+            loop.sleepMillis(nowMillis);
             totem = new TotemComponent().open(TotemSettings.defaults(id, tokenMillis), loop, this, this, this);
+        }
+
+        private void start() {
+            if (isCapable) {
+                totem.setFailover(FailoverSettings.defaults(
+                        3000, members.stream().map(member -> member.id).toList()));
+            }
+            totem.setVotes(votes(Votes.Rule.MAJORITY));
+            totem.start();
+        }
+
+        boolean isLeased() {
+            return lease.isRequired();
+        }
+
+        boolean isQuorate() {
+            return ring.size() > members.size() / 2 && lease.covers(ringId, loop.nanoTime());
         }
 
         private void step() {
@@ -129,6 +195,9 @@ final class TestCluster {
                         totem.connectivityChanged();
                     }
                 }
+            }
+            if (isCapable && nowMillis % TimeUnit.NANOSECONDS.toMillis(HeartbeatUser.HEARTBEAT_NANOS) == 0) {
+                user.heartbeat();
             }
             List<Runnable> arrived = List.copyOf(inbox);
             inbox.clear();
@@ -162,6 +231,61 @@ final class TestCluster {
         @Override
         public boolean isCapable(int hostId) {
             return node(hostId).isCapable;
+        }
+
+        @Override
+        public PeerKind kind(int hostId) {
+            return isCapable(hostId) ? PeerKind.CAROUSEL : PeerKind.COROSYNC;
+        }
+
+        @Override
+        public void setHeartbeatUser(HeartbeatUser heartbeatUser) {
+            user = heartbeatUser;
+        }
+
+        @Override
+        public boolean hasHeartbeatUser(int hostId) {
+            return isCapable(hostId) && !node(hostId).isOlder;
+        }
+
+        @Override
+        public void probeAll() {
+            members.stream().filter(peer -> peer != this).forEach(peer -> ping(peer.id));
+        }
+
+        @Override
+        public void ping(int hostId) {
+            Member peer = node(hostId);
+            long pingNanos = loop.nanoTime();
+            if (!isCapable || !hasHeartbeatUser(hostId) || !reaches(peer)) {
+                return;
+            }
+            peer.inbox.add(() -> {
+                ByteBuffer pong = ByteBuffer.allocate(HeartbeatUser.DATA_BYTES);
+                peer.user.writePong(id, pong, 0);
+                if (peer.reaches(this)) {
+                    inbox.add(() -> user.readPong(hostId, pingNanos, pong, 0));
+                }
+            });
+        }
+
+        private boolean reaches(Member peer) {
+            return !isCut && !peer.isCut && peer.deafTo != id;
+        }
+
+        @Override
+        public boolean isSuspect(int hostId) {
+            return isLossy(hostId) || unansweredNanos(hostId) > TimeUnit.MILLISECONDS.toNanos(100);
+        }
+
+        @Override
+        public boolean isLossy(int hostId) {
+            return lossPercent(hostId) >= 10;
+        }
+
+        @Override
+        public void leaseChanged(Lease next) {
+            lease = next;
         }
 
         @Override
@@ -229,6 +353,7 @@ final class TestCluster {
         public void configurationChanged(ConfigurationChange change) {
             if (change.kind() == ConfigurationChange.Kind.REGULAR) {
                 ring = change.members();
+                ringId = change.ring();
                 rings.add(ring);
                 totem.synchronised();
             }
@@ -250,10 +375,12 @@ final class TestCluster {
 
         @Override
         public long load() {
-            return 0;
+            return storedSequence;
         }
 
         @Override
-        public void store(long ringSequence) {}
+        public void store(long ringSequence) {
+            storedSequence = ringSequence;
+        }
     }
 }

@@ -1,5 +1,6 @@
 package carousel.service.quorum.internal;
 
+import carousel.api.totem.Votes;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ReloadPlan;
@@ -35,7 +36,7 @@ final class VoteCluster {
     private final VoteSettings settings;
     private final Path state;
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
-    private final ManualLoop loop = new DirectLoop();
+    final ManualLoop loop = new DirectLoop();
     private long sequence;
 
     VoteCluster(VoteSettings settings, Path state) {
@@ -248,9 +249,10 @@ final class VoteCluster {
         final FakeIcmap map = new FakeIcmap();
         final VotequorumKeys keys = new VotequorumKeys();
         final VotequorumService votequorum = new VotequorumService(
-                loopCalls, listeners, quorum::decided, keys, node -> new TrackingFile(state, Runnable::run));
+                loopCalls, listeners, quorum, keys, node -> new TrackingFile(state, Runnable::run));
         final VotequorumCalls calls = new VotequorumCalls(loopCalls, votequorum, listeners);
         final List<Boolean> reportedQuorum = new ArrayList<>();
+        Votes reportedVotes;
         List<Integer> members = List.of();
         private List<Integer> transitional = List.of();
         private @Nullable Ring ring;
@@ -267,6 +269,11 @@ final class VoteCluster {
         @Override
         public void reportQuorum(boolean quorate) {
             reportedQuorum.add(quorate);
+        }
+
+        @Override
+        public void reportVotes(Votes votes) {
+            reportedVotes = votes;
         }
 
         RingId ringId() {
