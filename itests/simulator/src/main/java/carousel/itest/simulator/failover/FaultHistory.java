@@ -35,6 +35,7 @@ final class FaultHistory {
     private final long[] votes;
     private final int links;
     private final boolean isMixed;
+    private final long baseTokenMillis;
     private final long toleratedPauseMillis;
     private final long linkUpMillis;
     private final double toleratedLoss;
@@ -67,6 +68,7 @@ final class FaultHistory {
     FaultHistory(Simulation simulation, LinkLayer layer, TotemSettings settings) {
         this.simulation = simulation;
         links = layer.links();
+        baseTokenMillis = layer.baseTokenMillis();
         isMixed = layer.isMixed();
         // With explicit timeouts, Corosync's timers can evict first. They start at the last token, before the pause.
         toleratedPauseMillis =
@@ -131,7 +133,7 @@ final class FaultHistory {
     }
 
     private void updateInterruptions() {
-        interruptions.update(simulation.nowMillis(), toleratedPauseMillis - RESUME_MILLIS, toleratedPauseMillis);
+        interruptions.update(simulation.nowMillis(), baseTokenMillis - RESUME_MILLIS, baseTokenMillis);
     }
 
     private void updateNodes() {

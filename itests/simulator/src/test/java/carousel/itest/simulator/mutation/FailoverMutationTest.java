@@ -30,8 +30,7 @@ class FailoverMutationTest {
 
     static List<Arguments> cases() {
         return List.of(
-                // The loss puts node 1 at fault, so that its early eviction does not violate W-7 first.
-                arguments("V-1", FailoverMistakes.NO_GATE, MERGE_DURING_CUT + "; at 39 loss 1% from 1"),
+                arguments("V-1", FailoverMistakes.NO_GATE, MERGE_DURING_CUT),
                 arguments(
                         "V-1",
                         FailoverMistakes.NO_WAIT_AFTER_RESTART,
