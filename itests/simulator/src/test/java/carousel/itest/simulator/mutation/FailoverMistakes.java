@@ -18,12 +18,12 @@ final class FailoverMistakes {
     static final Mutation NO_OVERLAP_PUBLISHED = Mutation.of(
             "a ring without a lease publishes no overlap", "LeaseKeeper", "corosyncMillis + deviceMillis", "0");
 
-    static final Mutation LEASE_SHORTER_THAN_RENEWAL = leaseDividedBy(10);
+    static final Mutation LEASE_SHORTER_THAN_RENEWAL = leaseDividedBy(30);
 
     static final Mutation LEASE_SHORTER_THAN_TOKEN = leaseDividedBy(2);
 
-    static final Mutation NO_PROMISE_ACCEPTED = Mutation.of(
-            "no promise is accepted", "LeaseKeeper", "held.accept(hostId, pingNanos, pingNanos + countedNanos);", "");
+    static final Mutation NO_PROMISE_ACCEPTED =
+            Mutation.of("no promise is accepted", "LeaseKeeper", "&& durationNanos > 0", "&& false");
 
     static final Mutation EARLY_EVICTION = Mutation.of(
             "a member is evicted after half the token timeout",
