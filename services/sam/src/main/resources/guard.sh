@@ -1,15 +1,22 @@
-# Guards an application: sends it signals, and ends all that is left of it when the node is gone, however that came. What the application starts has $1 and
-# this shell's id in its environment. Lines of standard input:
-#   SIGNAL PROCESS  sends a signal to an instance and its process group
-#   group PROCESS   an instance has come
-#   left PROCESS    it has ended; the rest of its group goes, too
-#   all PROCESS     kills an instance and all processes that it has started
-#   leave SECONDS   the supervisor goes; unless another comes in time, the application ends
-#   stay            another has come
-#   end             nothing is left to guard
+# Guards an application: sends it signals, and kills all its processes when the node is gone or a singleton's lease has
+# ended. The processes of the application have $1 and this shell's pid in their environment. Lines of standard input:
+#   SIGNAL PROCESS       sends a signal to an instance and its process group
+#   group PROCESS        an instance has started
+#   left PROCESS         it has exited; kills the rest of its group
+#   all PROCESS          kills an instance and all processes that it has started
+#   permit TOKEN SIGNAL  the next instance is a singleton with this fencing token and warning signal
+#   lease END KILL       at END, prints the token and sends the warning signal; at KILL, kills all processes. The times
+#                        are hundredths of a second of /proc/uptime. Ignored once END has passed
+#   lease                the ring uses no leases, so there is no END
+#   leave SECONDS        the supervisor stops; unless another takes over in time, kills the application
+#   stay                 another supervisor has taken over
+#   end                  nothing is left to guard
+#   tick PROCESS         a timer of this script has expired
 mark=CAROUSEL_SAM_GUARD=$1$$
 group=0
 patience=
+exec 3<&0
+trap '' PIPE
 
 end_all() {
     [ "$group" = 0 ] || kill -s KILL -- "-$group"
@@ -24,9 +31,72 @@ end_all() {
     done
 }
 
-while read -r word value; do
+# A process that was just started has no group of its own yet.
+send() {
+    kill -s "$1" -- "-$2" || kill -s "$1" "$2"
+}
+
+new_permit() {
+    token=$1 warning=$2
+    phase=valid # then "ended", then "killed"
+    lease_end= kill_time= warned=
+}
+
+warn() {
+    [ -n "$warned" ] || send "$warning" "$1"
+    warned=yes
+}
+
+# Makes sure that a tick arrives by this time. A renewal keeps the running timer, so it costs no fork.
+wake_at() {
+    [ -z "$wake_time" ] || [ "$1" -lt "$wake_time" ] || return
+    wake_time=$1
+    ticks=$(($1 - now))
+    (
+        read -r self _ < /proc/self/stat
+        sleep "$((ticks / 100)).$((ticks / 10 % 10))$((ticks % 10))"
+        echo "tick $self" > /proc/self/fd/3
+    ) &
+    timer=$!
+}
+
+check_lease() {
+    read -r now _ < /proc/uptime
+    now=$((${now%.*} * 100 + 1${now#*.} - 100))
+    [ -n "$lease_end" ] || return
+    if [ $phase = valid ] && [ "$now" -ge "$lease_end" ]; then
+        phase=ended
+        echo "$token"
+        [ "$group" = 0 ] || warn "$group"
+    fi
+    if [ $phase = ended ] && [ "$now" -ge "$kill_time" ]; then
+        phase=killed
+        end_all
+    fi
+}
+
+await_lease() {
+    [ -n "$lease_end" ] || return
+    case $phase in
+        valid) wake_at "$lease_end" ;;
+        ended) wake_at "$kill_time" ;;
+    esac
+}
+
+timer= wake_time=
+new_permit
+# The shell exits if it cannot fork a timer, and the application must not outlive it.
+trap 'end_all 2> /dev/null' EXIT
+
+while read -r word value extra; do
     case $word in
-        group) group=$value ;;
+        group)
+            group=$value
+            if [ $phase != valid ]; then # the node was frozen while it started the instance
+                send KILL "$group"
+                end_all
+            fi
+            ;;
         left)
             group=0
             kill -s KILL -- "-$value"
@@ -34,6 +104,21 @@ while read -r word value; do
         all)
             group=$value
             end_all
+            ;;
+        permit) new_permit "$value" "$extra" ;;
+        lease)
+            check_lease
+            if [ $phase = valid ]; then
+                lease_end=$value kill_time=$extra
+                check_lease
+            fi
+            await_lease
+            ;;
+        tick)
+            wait "$value"
+            [ "$value" != "$timer" ] || wake_time=
+            check_lease
+            await_lease
             ;;
         leave)
             (
@@ -48,11 +133,17 @@ while read -r word value; do
         stay)
             [ -z "$patience" ] || kill "$patience"
             patience=
+            # An older supervisor sends no permit for its next instance.
+            [ "$group" != 0 ] || new_permit
             ;;
-        end) exit ;;
-        # a process that was just started has no group of its own yet
-        *) kill -s "$word" -- "-$value" || kill -s "$word" "$value" ;;
+        end) break ;;
+        KILL) send KILL "$value" ;;
+        "$warning") warn "$value" ;;
+        *) send "$word" "$value" ;;
     esac
 done 2> /dev/null
-[ -z "$patience" ] || kill "$patience" 2> /dev/null
-end_all 2> /dev/null
+trap - EXIT
+[ "$word" = end ] || end_all 2> /dev/null
+# Stops the timers, which are in this shell's process group.
+trap '' TERM
+kill -s TERM -- "-$$" 2> /dev/null

@@ -1,11 +1,13 @@
 package carousel.itests.sam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.UnpackedNode;
 import java.io.IOException;
@@ -148,6 +150,12 @@ class SingletonIT {
         });
     }
 
+    private void signal(int id, String signal) throws Exception {
+        List<String> command =
+                List.of("kill", "-" + signal, Long.toString(ring.node(id).pid()));
+        assertEquals(new ProgramRun(0, "", ""), ProgramRun.of(directory, command));
+    }
+
     private static int after(int id) {
         return id % 3 + 1;
     }
@@ -167,6 +175,25 @@ class SingletonIT {
 
         assertEquals(0, ring.node(second).stop());
         awaitNewOwner(second);
+    }
+
+    @Test
+    void guardStopsTheInstanceOfAFrozenOwner() throws Exception {
+        start(3, "");
+        int first = awaitNewOwner(0);
+        int second;
+        signal(first, "STOP");
+        try {
+            second = awaitNewOwner(first);
+        } finally {
+            signal(first, "CONT");
+        }
+        List<String> starts = starts();
+        awaitOutput(first, "carousel:sam --json", "\"owner\": " + second + ", \"fencing_token\": " + lastToken);
+        awaitOutput(first, "carousel:sam", "standby");
+        assertEquals(starts, starts());
+        assertFalse(hasAddress(first));
+        assertFalse(ring.log(first).contains("was killed by signal"), "A lost lease is no failure of the application");
     }
 
     @Test

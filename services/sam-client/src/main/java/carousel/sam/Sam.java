@@ -101,7 +101,10 @@ public final class Sam implements AutoCloseable {
         return supervisor.intervalMillis();
     }
 
-    /** Returns whether the node is quorate, as last reported by the supervisor. */
+    /**
+     * Returns whether the node is quorate, as last reported by the supervisor. If the ring uses leases, each call also
+     * checks the node's lease against the clock, so the result becomes false even while the node is frozen.
+     */
     public boolean isQuorate() {
         return supervisor.isQuorate();
     }

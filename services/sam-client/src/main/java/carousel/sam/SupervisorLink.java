@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,13 @@ final class SupervisorLink implements Runnable {
     private boolean welcome;
     private boolean abandoned;
     private boolean quorate;
+
+    /** When the node's lease ends; empty if its ring uses no leases. */
+    private OptionalLong leaseEndNanos = OptionalLong.empty();
+
+    /** Whether the current connection has delivered a QUORUM frame. */
+    private boolean isLeaseCurrent;
+
     private boolean publishesKeys;
     private long intervalMillis;
     private byte[] data = {};
@@ -140,6 +148,7 @@ final class SupervisorLink implements Runnable {
 
     private synchronized void disconnected() {
         channel = null;
+        isLeaseCurrent = false;
     }
 
     private synchronized void received(SocketChannel connection, Frame frame) throws IOException {
@@ -149,6 +158,9 @@ final class SupervisorLink implements Runnable {
                 intervalMillis = content.getLong();
                 publishesKeys = content.get() != 0;
                 quorate = content.get() != 0;
+                if (!isLeaseCurrent) {
+                    leaseEndNanos = OptionalLong.empty();
+                }
                 byte[] stored = new byte[content.remaining()];
                 content.get(stored);
                 data = stored;
@@ -167,7 +179,12 @@ final class SupervisorLink implements Runnable {
                     notifyAll();
                 }
             }
-            case QUORUM -> quorate = content.get() != 0;
+            case QUORUM -> {
+                quorate = content.get() != 0;
+                leaseEndNanos =
+                        content.remaining() < Long.BYTES ? OptionalLong.empty() : OptionalLong.of(content.getLong());
+                isLeaseCurrent = true;
+            }
             default -> throw new IOException("the supervisor sent an unexpected frame: " + frame.kind());
         }
     }
@@ -244,7 +261,7 @@ final class SupervisorLink implements Runnable {
     }
 
     synchronized boolean isQuorate() {
-        return quorate;
+        return quorate && (leaseEndNanos.isEmpty() || System.nanoTime() - leaseEndNanos.getAsLong() < 0);
     }
 
     synchronized boolean publishesKeys() {

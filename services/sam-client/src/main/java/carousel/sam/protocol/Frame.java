@@ -40,7 +40,11 @@ public record Frame(Kind kind, ByteBuffer content) {
         FAIL(7),
         /** Acknowledges a request. The content is the number of the request's kind (1 byte). */
         DONE(8),
-        /** Notifies the application whether the node is quorate (1 byte). */
+        /**
+         * Notifies the application whether the node is quorate (1 byte). If the ring uses leases, the end of the lease
+         * follows (8 bytes), as a value of {@link System#nanoTime}, which all JVMs of a Linux host share. The frame then
+         * also precedes WELCOME, and follows each renewal.
+         */
         QUORUM(9);
 
         private static final Kind[] ALL = values();

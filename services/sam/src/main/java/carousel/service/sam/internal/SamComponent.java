@@ -11,10 +11,13 @@ import carousel.api.cpg.Cpg;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
+import carousel.api.quorum.QuorumTrack;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
+import carousel.api.totem.Lease;
 import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.service.sam.internal.singleton.NodeLease;
 import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -80,7 +83,7 @@ public final class SamComponent implements Sam {
     private volatile @Nullable Icmap map;
     private volatile @Nullable Cpg cpg;
     private volatile @Nullable Quorum quorumService;
-    private volatile QuorumState quorum = QuorumState.UNDECIDED;
+    private final NodeLease lease = new NodeLease(System::nanoTime);
 
     /** The tracker that is open on each bound service. */
     private final Map<Object, AutoCloseable> tracks = new ConcurrentHashMap<>();
@@ -146,8 +149,8 @@ public final class SamComponent implements Sam {
     private NodeServices services() {
         return new NodeServices(
                 () -> map,
-                () -> quorum.quorate(),
                 this::currentQuorum,
+                lease,
                 () -> cpg,
                 () -> HandoverStore.highestToken(framework.getBundleContext()));
     }
@@ -309,29 +312,53 @@ public final class SamComponent implements Sam {
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindQuorum(Quorum newQuorum) {
         quorumService = newQuorum;
-        tracks.put(newQuorum, newQuorum.track(state -> {
+        QuorumTrack leaseTrack = newQuorum.trackLease(next -> {
+            if (newQuorum.equals(quorumService)) {
+                leaseChanged(next);
+            }
+        });
+        QuorumTrack stateTrack = newQuorum.track(state -> {
             notifyPlacement();
-            onLoop(() -> applyQuorum(state));
+            onLoop(() -> applyQuorum(state.quorate()));
+        });
+        tracks.put(newQuorum, () -> {
+            try (leaseTrack) {
+                stateTrack.close();
+            }
+        });
+    }
+
+    /** Passes the lease to the guards before it returns. It runs on the node's event loop, so it must not block. */
+    private void leaseChanged(Lease next) {
+        if (lease.update(next)) {
+            notifyPlacement();
+        }
+        ifStarted(started -> onLoop(() -> {
+            if (!isNodeStopping()) {
+                started.supervisor().quorumChanged(currentQuorum().quorate());
+            }
         }));
     }
 
     /** Unbinds the quorum service. Until another is bound, the node counts as not quorate. */
     void unbindQuorum(Quorum oldQuorum) {
-        closeTrack(oldQuorum);
         if (oldQuorum.equals(quorumService)) {
             quorumService = null;
+            lease.end();
             notifyPlacement();
-            onLoop(() -> applyQuorum(QuorumState.UNDECIDED));
+            onLoop(() -> applyQuorum(false));
         }
+        closeTrack(oldQuorum);
     }
 
-    private void applyQuorum(QuorumState state) {
+    /** Applies a notification, which may be out of date. A loss of quorum counts even if it is already over. */
+    private void applyQuorum(boolean wasQuorate) {
         if (isNodeStopping()) {
             // The node is shutting down. Stop the applications, because reporting lost quorum would restart them.
             Futures.logFailure(stopAll(), LOG, "Stopping the applications");
         } else {
-            quorum = state;
-            ifStarted(started -> started.supervisor().quorumChanged(state.quorate()));
+            ifStarted(started -> started.supervisor()
+                    .quorumChanged(wasQuorate && currentQuorum().quorate()));
         }
     }
 

@@ -8,10 +8,12 @@ import carousel.api.sam.SingletonStatus;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.singleton.Availability;
+import carousel.service.sam.internal.singleton.FencingTokens;
 import carousel.service.sam.internal.singleton.LocalState;
 import carousel.service.sam.internal.singleton.Permit;
 import carousel.service.sam.internal.singleton.PlacementService;
 import carousel.service.sam.internal.singleton.PlacementSettings;
+import carousel.service.sam.internal.singleton.TokenFile;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +45,7 @@ final class Singletons {
     private final EventLoop loop;
     private final Supervisor supervisor;
     private final NodeServices services;
+    private final TokenFile tokenFile;
     private final LoopTimer vacancyLog;
     private final Set<Long> grantedTokens = new HashSet<>();
     private final Map<String, SingletonStatus> logged = new HashMap<>();
@@ -53,10 +56,11 @@ final class Singletons {
     private volatile @Nullable Running running;
     private volatile boolean isLeaving;
 
-    Singletons(EventLoop loop, Supervisor supervisor, NodeServices services) {
+    Singletons(EventLoop loop, Supervisor supervisor, NodeServices services, TokenFile tokenFile) {
         this.loop = loop;
         this.supervisor = supervisor;
         this.services = services;
+        this.tokenFile = tokenFile;
         vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
     }
 
@@ -109,9 +113,11 @@ final class Singletons {
 
     private void start(PlacementSettings initial) {
         try {
+            FencingTokens tokens =
+                    new FencingTokens(services.highestToken().get(), tokenFile.read(), System::currentTimeMillis);
             SupervisorLoop own = new SupervisorLoop("carousel-sam-placement");
             PlacementService service = new PlacementService(
-                    own, initial, services.quorum(), services.highestToken().get(), new Decisions());
+                    own, initial, services.quorum(), services.lease(), tokens, tokenFile, new Decisions());
             // The very first report must list the instances that are still running without "singleton".
             service.localChanged(localStates(), Set.of());
             running = new Running(own, service);
@@ -126,7 +132,7 @@ final class Singletons {
         return running != null;
     }
 
-    /** Applies a change of the quorum or of the cpg service. Thread-safe. */
+    /** Applies a change of the quorum, of the lease or of the cpg service. Thread-safe. */
     void servicesChanged() {
         Running present = running;
         if (present != null) {

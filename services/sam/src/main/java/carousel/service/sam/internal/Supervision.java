@@ -9,6 +9,7 @@ import carousel.service.sam.internal.io.ChildServer;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.io.UserSockets;
 import carousel.service.sam.internal.singleton.PlacementSettings;
+import carousel.service.sam.internal.singleton.TokenFile;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -32,11 +33,12 @@ final class Supervision {
                         host,
                         probes,
                         services.map(),
-                        services.isQuorate(),
+                        () -> services.quorum().get().quorate(),
+                        services.lease()::current,
                         userSockets,
                         () -> singletons().applicationsChanged()),
                 host::javaCommand);
-        singletons = new Singletons(loop, supervisor, services);
+        singletons = new Singletons(loop, supervisor, services, new TokenFile(host.directory()));
         try {
             server = new ChildServer(host.directory(), loop, supervisor);
         } catch (IOException e) {

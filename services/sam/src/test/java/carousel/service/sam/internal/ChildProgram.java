@@ -52,6 +52,14 @@ final class ChildProgram {
                         Thread.sleep(50);
                     }
                 }
+                case "quorum" -> { // prints each change
+                    for (boolean isQuorate = sam.isQuorate(); ; isQuorate = !isQuorate) {
+                        System.out.println("quorate " + isQuorate);
+                        while (sam.isQuorate() == isQuorate) {
+                            Thread.sleep(10);
+                        }
+                    }
+                }
                 case "write" -> {
                     for (int i = 0; i < Integer.parseInt(value); i++) {
                         System.out.write(LINE);

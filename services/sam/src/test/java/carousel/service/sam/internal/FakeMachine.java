@@ -1,6 +1,7 @@
 package carousel.service.sam.internal;
 
 import carousel.api.sam.Application;
+import carousel.api.totem.Lease;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
 import carousel.sam.protocol.Frame;
@@ -52,7 +53,8 @@ final class FakeMachine implements Host, Probes, Endpoints {
     private long lastPid = 100;
 
     SupervisorContext context() {
-        return new SupervisorContext(loop, this, this, () -> map, () -> isQuorate, this, () -> {});
+        return new SupervisorContext(
+                loop, this, this, () -> map, () -> isQuorate, () -> Lease.NOT_REQUIRED, this, () -> {});
     }
 
     private FakeProcess start(Consumer<String> reader) {

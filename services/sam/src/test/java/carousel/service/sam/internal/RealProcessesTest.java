@@ -11,6 +11,7 @@ import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
+import carousel.api.totem.Lease;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.host.LocalHost;
@@ -71,6 +72,7 @@ class RealProcessesTest {
                             probes,
                             () -> null,
                             () -> isQuorate,
+                            () -> Lease.NOT_REQUIRED,
                             new UserSockets(host, loop, () -> fixture.supervisor),
                             () -> {}),
                     host::javaCommand);

@@ -10,11 +10,15 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
+import carousel.api.totem.FailoverTimes;
+import carousel.api.totem.FailoverTimes.Guarantee;
+import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.LocalHost;
 import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.service.sam.internal.singleton.NodeLease;
 import carousel.service.sam.internal.singleton.PlacementSettings;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -40,12 +44,14 @@ import java.util.stream.Stream;
 final class RealSupervision {
     private final Path directory;
     private final AtomicLong highestToken = new AtomicLong();
+    private final NodeLease lease = new NodeLease(System::nanoTime);
     private final Cpg cpg = proxy(
             Cpg.class,
             (self, method, arguments) -> method.getName().equals("join")
                     ? join((GroupListener) arguments[1], (Executor) arguments[2])
                     : (Object) false);
     private volatile boolean isQuorate = true;
+    private volatile long ringSequence = 4;
     private SupervisorLoop loop;
     private Supervision supervision;
 
@@ -58,14 +64,14 @@ final class RealSupervision {
     private Supervision open(SupervisorLoop on, List<Handover> handovers) throws IOException {
         NodeServices services = new NodeServices(
                 () -> null,
-                () -> isQuorate,
-                () -> new QuorumState(true, isQuorate, new RingId(1, 4), List.of(1)),
+                () -> new QuorumState(true, isQuorate, new RingId(1, ringSequence), List.of(1)),
+                lease,
                 () -> cpg,
                 () -> highestToken);
         Supervision opened = new Supervision(directory.resolve("sam"), directory.resolve("run"), on, services);
         on.execute(() -> {
             opened.supervisor().resume(handovers);
-            opened.singletons().configure(new PlacementSettings(1, Set.of(1), 0, false), false);
+            opened.singletons().configure(new PlacementSettings(1, Set.of(1)), false);
         });
         return opened;
     }
@@ -90,6 +96,22 @@ final class RealSupervision {
     void setQuorate(boolean next) {
         isQuorate = next;
         supervision.singletons().servicesChanged();
+    }
+
+    /** Sets the end of the lease. The quorum does not change, as if the JVM were frozen when the lease ends. */
+    void setLease(long remainingMillis) {
+        FailoverTimes times = new FailoverTimes(Guarantee.LEASE, 3000, 3800, 3800, 0, 0);
+        lease.update(new Lease(times, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(remainingMillis), 4));
+        supervision.singletons().servicesChanged();
+    }
+
+    /** Restarts the node in a ring with this sequence number. Only the state directory survives. */
+    void restartNode(long sequence) throws IOException {
+        close();
+        highestToken.set(0);
+        ringSequence = sequence;
+        loop = new SupervisorLoop();
+        supervision = open(loop, List.of());
     }
 
     /** Runs an action on the supervisor's event loop. */

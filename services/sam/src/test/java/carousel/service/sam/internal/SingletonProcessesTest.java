@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +96,57 @@ class SingletonProcessesTest {
         node.setQuorate(true);
         assertTrue(tokenOf(2) > first);
         assertEquals("", node.status().lastFailure());
+    }
+
+    @Test
+    void lostLeaseStopsTheInstanceWhileTheSupervisorIsBlockedAndIsNoFailure() throws Exception {
+        node.setLease(600_000);
+        node.configure(PRINTS_TOKEN, "singleton: yes", "recovery: quit");
+        long first = tokenOf(1);
+        node.await(() -> node.status().processId() != 0);
+        ProcessHandle process = ProcessHandle.of(node.status().processId()).orElseThrow();
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        CompletableFuture<Void> blocked = node.submit(supervisor -> disk.join());
+        try {
+            node.setLease(0);
+            node.setLease(600_000);
+            node.await(() -> !process.isAlive());
+        } finally {
+            disk.complete(null);
+        }
+        blocked.join();
+        assertTrue(tokenOf(2) > first);
+        assertEquals("", node.status().lastFailure());
+        assertEquals(0, node.status().restarts());
+    }
+
+    @Test
+    void clientReportsNoQuorumWhenTheLeaseEndsWithoutANotification() throws Exception {
+        node.setLease(600_000);
+        Path classes = Path.of(ChildProgram.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        node.configure("class: " + ChildProgram.class.getName(), "class_path: " + classes, "arguments: quorum");
+        node.await(() -> node.output().equals(List.of("quorate true")));
+        node.setLease(200);
+        node.submit(supervisor -> supervisor.quorumChanged(true)).join();
+        node.await(() -> node.output().equals(List.of("quorate true", "quorate false")));
+        node.setLease(600_000);
+        node.submit(supervisor -> supervisor.quorumChanged(true)).join();
+        node.await(() -> node.output().size() == 3);
+    }
+
+    @Test
+    void tokenFileKeepsTokensRisingWhenTheRingSequenceNumberFallsBack() throws Exception {
+        node.restartNode(Long.MAX_VALUE);
+        node.configure(PRINTS_TOKEN, "singleton: yes");
+        long first = tokenOf(1);
+        assertEquals(List.of(Long.toString(first)), Files.readAllLines(directory.resolve("sam/.fencing-token")));
+        node.restartNode(4);
+        node.configure(PRINTS_TOKEN, "singleton: yes");
+        assertTrue(tokenOf(2) > first);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.quorum.QuorumState;
+import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.fuzz.GroupInput;
@@ -19,12 +20,17 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class PlacementTarget {
     private static final String NAME = "web";
     private static final Map<String, LocalState> READY = Map.of(NAME, new LocalState(Availability.READY, false));
-    private static final PlacementSettings SETTINGS = new PlacementSettings(1, Set.of(1, 2), 1000, false);
+    private static final PlacementSettings SETTINGS = new PlacementSettings(1, Set.of(1, 2));
 
     private final ManualLoop loop = new ManualLoop();
     private final LoopbackGroup cpg = new LoopbackGroup();
-    private final Placement placement =
-            new Placement(SETTINGS, loop, new FencingTokens(new AtomicLong(), () -> 0), new Checks());
+    private final Placement placement = new Placement(
+            SETTINGS,
+            loop,
+            this::quorum,
+            () -> Lease.NOT_REQUIRED,
+            new FencingTokens(new AtomicLong(), 0, () -> 0),
+            new Checks());
     private final PlacementGroup group = new PlacementGroup(loop, placement);
     private long ringSequence;
     private long lastToken;
@@ -51,7 +57,7 @@ public final class PlacementTarget {
         switch (step) {
             case 1 -> cpg.togglePeer();
             case 2 -> toggleQuorum();
-            case 3 -> loop.advanceMillis(SETTINGS.takeoverDelayMillis());
+            case 3 -> loop.advanceMillis(TakeoverDelay.millisAfter(0));
             case 4 -> {
                 isRunning = false;
                 placement.localChanged(READY, Set.of(lastToken));
@@ -59,11 +65,18 @@ public final class PlacementTarget {
             default -> cpg.deliver(message);
         }
         cpg.drain();
+        loop.run();
+        cpg.drain();
     }
 
     private void toggleQuorum() {
         isQuorate = !isQuorate;
-        placement.quorumChanged(new QuorumState(true, isQuorate, new RingId(1, ++ringSequence), List.of(1, 2)));
+        ringSequence++;
+        placement.checkQuorum();
+    }
+
+    private QuorumState quorum() {
+        return new QuorumState(true, isQuorate, new RingId(1, ringSequence), List.of(1, 2));
     }
 
     private final class Checks implements Placement.Actions {
@@ -73,7 +86,7 @@ public final class PlacementTarget {
         }
 
         @Override
-        public void start(String name, long token) {
+        public void start(String name, long token, Lease lease) {
             Violation.require(isQuorate, "an instance starts without quorum");
             Violation.require(!isRunning, "a second instance starts");
             Violation.require(token > lastToken, "the token " + token + " follows " + lastToken);
@@ -84,6 +97,11 @@ public final class PlacementTarget {
         @Override
         public void stop(String name, long token, long timeoutMillis, String reason) {
             Violation.require(isRunning && token == lastToken, "an unknown instance is stopped");
+        }
+
+        @Override
+        public void store(long token) {
+            loop.execute(() -> placement.stored(token));
         }
 
         @Override

@@ -1,6 +1,8 @@
 package carousel.service.sam.internal.application;
 
 import carousel.service.sam.internal.host.Guard;
+import carousel.service.sam.internal.host.GuardLease;
+import carousel.service.sam.internal.singleton.Permit;
 import carousel.text.log.Futures;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,9 @@ final class GuardManager {
     private final Runnable lost;
     private @Nullable Guard guard;
     private @Nullable CompletableFuture<Process> exitFuture;
+
+    /** Null unless this manager has started the guard for a singleton. */
+    private @Nullable GuardLease lease;
 
     /**
      * Creates a manager without starting a guard.
@@ -43,6 +48,24 @@ final class GuardManager {
         return guard == null ? watch(context.host().startGuard(name)) : guard;
     }
 
+    /** Returns a guard that holds the lease of a singleton's next instance, starting one if necessary. */
+    Guard getOrStart(Permit permit, String warningSignal) throws IOException {
+        if (lease == null) {
+            stop(); // a guard that was handed over may be from a release without leases
+        }
+        Guard present = getOrStart();
+        if (lease == null) {
+            lease = new GuardLease(present.process());
+        }
+        permit.lease().passTo(lease.begin(permit.token(), warningSignal));
+        return present;
+    }
+
+    /** Returns whether the lease of an instance ended before its exit. The guard can notice that before this JVM. */
+    boolean hasLostLease(Permit permit) {
+        return permit.lease().hasEnded() || (lease != null && lease.hasStopped(permit.token()));
+    }
+
     /** Takes over the guard of the previous supervisor. */
     Guard resume(Process process) {
         Guard present = watch(process);
@@ -61,7 +84,7 @@ final class GuardManager {
 
     private void exited(Guard exited) {
         if (exited.equals(guard)) {
-            guard = null;
+            detach();
             lost.run();
         }
     }
@@ -99,6 +122,10 @@ final class GuardManager {
      */
     private void detach() {
         guard = null;
+        if (lease != null) {
+            lease.close();
+            lease = null;
+        }
         CompletableFuture<Process> exit = exitFuture;
         exitFuture = null;
         if (exit != null) {

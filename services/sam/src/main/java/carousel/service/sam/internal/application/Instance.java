@@ -261,7 +261,9 @@ public final class Instance {
         nextProbe.start(Math.max(0, probedNanos + periodNanos - loop.nanoTime()));
     }
 
+    /** Applies the quorum. It is also called for each renewal of the lease. */
     void quorumChanged(boolean isQuorate) {
+        session.sendQuorum(isQuorate);
         if (isStopping) {
             return;
         }

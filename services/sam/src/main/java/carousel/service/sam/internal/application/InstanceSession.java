@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.application;
 
 import carousel.api.sam.Application;
+import carousel.api.totem.Lease;
 import carousel.sam.protocol.Frame;
 import carousel.sam.protocol.Frame.Kind;
 import carousel.service.sam.internal.io.Child;
@@ -34,13 +35,18 @@ public final class InstanceSession implements ChildListener {
 
     public void connected(Child newChild) {
         child = newChild;
+        Lease lease = context.lease().get();
+        boolean isQuorate = context.isQuorate().getAsBoolean();
+        if (lease.isRequired()) {
+            newChild.send(quorumFrame(isQuorate, lease)); // first, so that the client never answers without the lease
+        }
         ByteBuffer data = owner.data();
         newChild.send(new Frame(
                 Kind.WELCOME,
                 ByteBuffer.allocate(Long.BYTES + 2 + data.remaining())
                         .putLong(settings.intervalMillis())
                         .put((byte) (settings.publishesKeys() ? 1 : 0))
-                        .put((byte) (context.isQuorate().getAsBoolean() ? 1 : 0))
+                        .put((byte) (isQuorate ? 1 : 0))
                         .put(data.duplicate())
                         .flip()));
     }
@@ -92,11 +98,25 @@ public final class InstanceSession implements ChildListener {
         sender.send(Frame.done(Kind.START));
     }
 
-    void quorumChanged(boolean isQuorate) {
+    /** Passes the quorum and the end of the lease to the application. */
+    void sendQuorum(boolean isQuorate) {
         Child sender = child;
         if (sender != null) {
-            sender.send(Frame.of(Kind.QUORUM, new byte[] {(byte) (isQuorate ? 1 : 0)}));
+            // Read the lease first. A lease that is newer than the quorum might not cover that quorum's ring.
+            Lease lease = context.lease().get();
+            sender.send(quorumFrame(isQuorate && context.isQuorate().getAsBoolean(), lease));
         }
+    }
+
+    private static Frame quorumFrame(boolean isQuorate, Lease lease) {
+        ByteBuffer content = ByteBuffer.allocate(1 + Long.BYTES).put((byte) (isQuorate ? 1 : 0));
+        if (lease.isRequired()) {
+            content.putLong(lease.endNanos());
+        }
+        return new Frame(Kind.QUORUM, content.flip());
+    }
+
+    void quorumChanged(boolean isQuorate) {
         Child starter = waiting;
         if (isQuorate && starter != null) {
             waiting = null;

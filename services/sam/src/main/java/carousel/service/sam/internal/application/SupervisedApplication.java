@@ -80,7 +80,9 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Returns the status. {@code placement} is used only for a singleton. */
     public ApplicationStatus status(SingletonStatus placement) {
-        State state = statusPublisher.state();
+        // After a pause, the guard has stopped the instance before this event loop handles the exit.
+        boolean hasLostLease = permit != null && permit.lease().hasEnded();
+        State state = hasLostLease ? State.STOPPING : statusPublisher.state();
         return new ApplicationStatus(
                 settings.name(),
                 state == State.STANDBY && !context.isQuorate().getAsBoolean() ? State.WAITING_FOR_QUORUM : state,
@@ -308,9 +310,10 @@ public final class SupervisedApplication implements Instance.Owner {
             return;
         }
         try {
-            Guard guard = guards.getOrStart();
+            Guard guard = permit == null ? guards.getOrStart() : guards.getOrStart(permit, settings.warningSignal());
             statusPublisher.registered(guard.pid());
             if (settings.needsQuorum()
+                    && permit == null
                     && !(settings.health() instanceof Health.Heartbeat)
                     && !context.isQuorate().getAsBoolean()) {
                 statusPublisher.setState(State.WAITING_FOR_QUORUM);
@@ -327,7 +330,12 @@ public final class SupervisedApplication implements Instance.Owner {
             instance = next;
             next.started();
         } catch (IOException e) {
+            boolean isRevoked = permit != null && permit.isExpired();
             closePermit();
+            if (isRevoked) {
+                becomeIdle(State.STANDBY);
+                return;
+            }
             String reason = "cannot be started: " + e.getMessage();
             LOG.warn("{} {}.", settings.name(), reason);
             // An immediate retry would fail for the same reason.
@@ -353,6 +361,10 @@ public final class SupervisedApplication implements Instance.Owner {
         }
         instance = null;
         ended.detach();
+        if (stateAfter == null && permit != null && guards.hasLostLease(permit)) {
+            LOG.warn("Singleton {} was stopped, because this node's lease ended.", settings.name());
+            stateAfter = State.STANDBY;
+        }
         closePermit();
         guards.instanceExited(ended.process());
         int leftovers = context.host().killLeftovers(settings.name(), spare.pid());

@@ -2,6 +2,7 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.cmap.Icmap;
 import carousel.api.loop.EventLoop;
+import carousel.api.totem.Lease;
 import carousel.service.sam.internal.host.Host;
 import carousel.service.sam.internal.host.Probes;
 import carousel.service.sam.internal.io.Endpoints;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param loop the supervisor's event loop
  * @param map supplies the configuration map, or null while it is unavailable
- * @param isQuorate supplies whether the node is quorate
+ * @param isQuorate supplies whether the node is quorate at the time of the call
+ * @param lease supplies the node's current lease
  * @param endpoints the sockets of applications that run as another user
  * @param stateChanged called whenever the state of an application has changed
  */
@@ -24,6 +26,7 @@ public record SupervisorContext(
         Probes probes,
         Supplier<@Nullable Icmap> map,
         BooleanSupplier isQuorate,
+        Supplier<Lease> lease,
         Endpoints endpoints,
         Runnable stateChanged) {
     /** Passes a task from another thread to the event loop. Drops it if the event loop has stopped. */

@@ -334,7 +334,6 @@ public final class LocalHost implements Host {
         ProcessBuilder builder = ChildProcesses.builder(
                         List.of("setsid", "sh", directory.resolve(GUARD_PROGRAM).toString(), mark(name)))
                 .directory(directory.toFile())
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment()
                 .keySet()

@@ -5,25 +5,47 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Issues fencing tokens without using the disk.
+ * Issues fencing tokens. A token exceeds all that the supervisors have reported, and a floor that rises with the ring
+ * sequence number and with the time. The time orders supervisors that share a ring but never meet.
  *
- * <p>The upper 32 bits are the ring sequence number. Every ring member stores that number, and two quorate rings share
- * a member, so it rises across partitions and restarts. Within a ring, a token exceeds all that the supervisors have
- * reported. The lower bits start at the time in seconds, for supervisors that share a ring but never meet.
+ * <p>For a sequence number below 2^29, the floor is that number in the upper 32 bits, and the time in seconds. Every ring
+ * member stores the number, and two quorate rings share a member, so it rises across partitions and restarts.
+ *
+ * <p>There are more sequence numbers than tokens, so larger numbers cannot each have a range of their own. Their floor
+ * is 2^61, plus the time in milliseconds, plus 2^24 for each sequence number up to 2^36. That alone would depend on the
+ * clocks, so every supervisor also stores such a token on disk before it lets an instance start.
  */
-final class FencingTokens {
+public final class FencingTokens {
+    /** The highest token that all releases accept in a {@link Report}. */
+    static final long MAX_TOKEN = 1L << 62;
+
+    private static final long FIRST_LARGE_TOKEN = 1L << 61;
     private static final int RING_SHIFT = 32;
+    private static final int LARGE_RING_SHIFT = 24;
+    private static final long FIRST_LARGE_SEQUENCE = FIRST_LARGE_TOKEN >>> RING_SHIFT;
+    private static final long MAX_COUNTED_SEQUENCE = 1L << 36;
 
     /** Keeps a clock that is far ahead from carrying into the ring sequence number. */
     private static final long MAX_SECONDS = 0xF000_0000L;
 
     private final AtomicLong highest;
-    private final LongSupplier epochSeconds;
+    private final LongSupplier epochMillis;
+    private long storedToken;
 
-    /** {@code highest} outlives an update of the bundle. */
-    FencingTokens(AtomicLong highest, LongSupplier epochSeconds) {
+    /** The sequence number of the current ring, limited to {@link #MAX_COUNTED_SEQUENCE}. */
+    private long sequence;
+
+    /**
+     * Creates the tokens of one supervisor.
+     *
+     * @param highest the highest token seen, which outlives an update of the bundle
+     * @param storedToken the token on this node's disk, or 0
+     */
+    public FencingTokens(AtomicLong highest, long storedToken, LongSupplier epochMillis) {
         this.highest = highest;
-        this.epochSeconds = epochSeconds;
+        this.storedToken = storedToken;
+        this.epochMillis = epochMillis;
+        observe(storedToken);
     }
 
     long highest() {
@@ -35,19 +57,49 @@ final class FencingTokens {
     }
 
     void observeRing(RingId ring) {
-        observe(ring.sequence() << RING_SHIFT);
+        sequence = Long.compareUnsigned(ring.sequence(), MAX_COUNTED_SEQUENCE) < 0
+                ? ring.sequence()
+                : MAX_COUNTED_SEQUENCE;
+        observe(sequence < FIRST_LARGE_SEQUENCE ? sequence << RING_SHIFT : largeFloor());
     }
 
     boolean isOfNewestRing(long token) {
         return token >= startOfRing();
     }
 
+    boolean isExhausted() {
+        return highest() >= MAX_TOKEN;
+    }
+
+    /** Returns a new token. The tokens must not be {@linkplain #isExhausted exhausted}. */
     long next() {
-        observe(startOfRing() + Math.min(epochSeconds.getAsLong(), MAX_SECONDS));
+        observe(isLarge() ? largeFloor() : startOfRing() + clockMillis() / 1000);
         return highest.incrementAndGet();
     }
 
+    /** Returns whether this node would issue only higher tokens after a restart. */
+    boolean isDurable(long token) {
+        return token < FIRST_LARGE_TOKEN || token <= storedToken;
+    }
+
+    void stored(long token) {
+        storedToken = Math.max(storedToken, token);
+    }
+
+    private boolean isLarge() {
+        return highest() >= FIRST_LARGE_TOKEN;
+    }
+
+    private long largeFloor() {
+        return FIRST_LARGE_TOKEN + (sequence << LARGE_RING_SHIFT) + clockMillis();
+    }
+
+    private long clockMillis() {
+        return Math.max(0, Math.min(epochMillis.getAsLong(), MAX_SECONDS * 1000));
+    }
+
     private long startOfRing() {
-        return (highest() >>> RING_SHIFT) << RING_SHIFT;
+        int shift = isLarge() ? LARGE_RING_SHIFT : RING_SHIFT;
+        return (highest() >>> shift) << shift;
     }
 }

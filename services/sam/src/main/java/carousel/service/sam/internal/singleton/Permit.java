@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Permit {
     private final long token;
+    private final InstanceLease lease;
     private @Nullable Runnable kill;
     private boolean isExpired;
 
-    public Permit(long token) {
+    Permit(long token, InstanceLease lease) {
         this.token = token;
+        this.lease = lease;
     }
 
     /** Returns the instance's fencing token. */
@@ -20,8 +22,14 @@ public final class Permit {
         return token;
     }
 
+    /** Returns the instance's lease. It has its own lock, because killing the instance can block. */
+    public InstanceLease lease() {
+        return lease;
+    }
+
+    /** Returns whether the instance must not start any more. */
     public synchronized boolean isExpired() {
-        return isExpired;
+        return isExpired || lease.hasEnded();
     }
 
     /** Sets the action that kills the instance. Runs it now if the permit expired while the process was starting. */
@@ -42,6 +50,7 @@ public final class Permit {
 
     /** Ends the permit after its instance has exited, so that a later expiry cannot kill the next instance. */
     public synchronized void close() {
+        lease.close();
         kill = null;
         isExpired = true;
     }

@@ -1,9 +1,10 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.loop.EventLoop;
-import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.totem.FailoverTimes.Guarantee;
+import carousel.api.totem.Lease;
 import carousel.service.sam.internal.singleton.Report.Claim;
 import carousel.service.sam.internal.singleton.Report.Entry;
 import java.util.Comparator;
@@ -14,8 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A node starts an instance only when every group member has acknowledged its claim in a report that has no claim
  *       to the same application. It keeps the claim until the processes have exited.
- *   <li>A node that loses quorum or the group stops its instances within a fixed time.
- *   <li>While any node is absent from the group, a member acknowledges nothing until the takeover delay has passed
- *       since the last change of ring, quorum or group.
+ *   <li>A node that loses quorum or the group stops its instances within a fixed time. In a ring that uses leases, its
+ *       guards also do so if the node is frozen.
+ *   <li>A member acknowledges nothing while an absent node may still run an instance (see {@link TakeoverDelay}).
  * </ol>
  *
  * <p>The order of messages alone would not be enough, because each side of a new partition may deliver its own claim.
@@ -39,11 +39,18 @@ final class Placement {
         /** Multicasts to all members, including this node. */
         void send(Report report);
 
-        /** Starts an instance. The token must come back through {@link #localChanged}, even if nothing starts. */
-        void start(String name, long token);
+        /**
+         * Starts an instance. The token must come back through {@link #localChanged}, even if nothing starts.
+         *
+         * @param lease the node's lease at the time of the decision
+         */
+        void start(String name, long token, Lease lease);
 
         /** Stops the instance, and kills it after the timeout. A repeated call has a shorter timeout. */
         void stop(String name, long token, long timeoutMillis, String reason);
+
+        /** Writes a fencing token to disk, and then calls {@link #stored}. At most one write is pending. */
+        void store(long token);
 
         /** Signals that {@link #statuses} or {@link #isHandedOver} may have changed. */
         void updated();
@@ -71,71 +78,108 @@ final class Placement {
 
     private final Actions actions;
     private final FencingTokens tokens;
-    private final LoopTimer takeoverDelay;
+    private final Supplier<QuorumState> currentQuorum;
+    private final Supplier<Lease> currentLease;
+    private final TakeoverDelay takeoverDelay;
     private final SortedMap<String, Slot> slots = new TreeMap<>();
     private final Map<Integer, Report> reports = new TreeMap<>();
 
-    /** The nodes that may have an instance. A node that was removed from the nodelist stays for the takeover delay. */
-    private final Set<Integer> possibleOwners = new TreeSet<>();
-
     private PlacementSettings settings;
     private QuorumState quorum = QuorumState.UNDECIDED;
+    private Lease lease = Lease.NOT_REQUIRED;
     private Set<Integer> members = Set.of();
     private @Nullable Report sent;
     private boolean isLeaving;
+    private boolean isStoring;
 
-    Placement(PlacementSettings settings, EventLoop loop, FencingTokens tokens, Actions actions) {
+    /** Creates a placement that reads the quorum and the lease before each decision, because it may have been paused. */
+    Placement(
+            PlacementSettings settings,
+            EventLoop loop,
+            Supplier<QuorumState> currentQuorum,
+            Supplier<Lease> currentLease,
+            FencingTokens tokens,
+            Actions actions) {
         this.settings = settings;
+        this.currentQuorum = currentQuorum;
+        this.currentLease = currentLease;
         this.tokens = tokens;
         this.actions = actions;
-        takeoverDelay = loop.newTimer(this::takeoverDelayPassed);
+        takeoverDelay = new TakeoverDelay(loop, this::update);
     }
 
     // ---- events
 
     void configure(PlacementSettings next) {
         if (!next.equals(settings)) {
+            readQuorum();
             settings = next;
             viewChanged();
+            update();
         }
     }
 
-    void quorumChanged(QuorumState next) {
-        if (!next.equals(quorum)) {
-            quorum = next;
-            tokens.observeRing(next.ring());
-            viewChanged();
+    /** Applies a change of the quorum or of the lease, if there is one. */
+    void checkQuorum() {
+        if (readQuorum()) {
+            update();
         }
     }
 
     /** Applies a change of the group. {@code now} lacks this node if it has left. */
     void groupChanged(Set<Integer> now, Set<Integer> joined) {
+        readQuorum();
         members = now.contains(settings.nodeId()) ? now : Set.of();
+        reports.forEach((nodeId, report) -> {
+            if (!members.contains(nodeId) && report.isHandedOver()) {
+                takeoverDelay.leftCleanly(nodeId);
+            }
+        });
         reports.keySet().retainAll(members);
         reports.keySet().removeAll(joined);
         viewChanged();
+        update();
+    }
+
+    /** Reads the quorum and the lease. Returns whether they have changed, apart from a renewal. */
+    private boolean readQuorum() {
+        QuorumState nextQuorum = currentQuorum.get();
+        Lease nextLease = currentLease.get();
+        boolean isChanged = !nextQuorum.equals(quorum)
+                || !nextLease.times().equals(lease.times())
+                || InstanceLease.hasGap(lease, nextLease);
+        quorum = nextQuorum;
+        lease = nextLease;
+        if (isChanged) {
+            tokens.observeRing(quorum.ring());
+            viewChanged();
+        }
+        return isChanged;
     }
 
     private void viewChanged() {
-        addPossibleOwners();
-        takeoverDelay.start(TimeUnit.MILLISECONDS.toNanos(settings.takeoverDelayMillis()));
+        takeoverDelay.update(settings.nodeIds(), quorum, lease, members);
         for (Slot slot : slots.values()) {
             if (!slot.isStarted) {
                 slot.claimToken = 0; // its acknowledgements are out of date
             }
         }
-        resend();
+        sent = null;
     }
 
-    private void addPossibleOwners() {
-        possibleOwners.addAll(settings.nodeIds());
-        possibleOwners.addAll(quorum.members());
-        possibleOwners.addAll(members);
+    /** Stops an instance whose lease has ended. The node may be quorate again by now. */
+    void leaseEnded(long token) {
+        slots.forEach((name, slot) -> {
+            if (slot.claimToken == token) {
+                stop(name, slot, InstanceLease.STOP_MILLIS, "its lease has ended");
+            }
+        });
     }
 
-    private void takeoverDelayPassed() {
-        possibleOwners.clear();
-        addPossibleOwners();
+    /** Handles the end of the write that {@link Actions#store} began. */
+    void stored(long token) {
+        isStoring = false;
+        tokens.stored(token);
         update();
     }
 
@@ -187,6 +231,7 @@ final class Placement {
 
     /** Accepts the operator's confirmation that the other node is down. Returns false if none is needed. */
     boolean takeOver(String name) {
+        checkQuorum();
         Slot slot = slots.get(name);
         if (slot == null || !isConnected() || !needsConfirmation(slot)) {
             return false;
@@ -199,6 +244,7 @@ final class Placement {
     // ---- decisions
 
     private void update() {
+        readQuorum();
         Map<String, Entry> entries = new TreeMap<>();
         slots.forEach((name, slot) -> {
             learn(name, slot);
@@ -214,7 +260,7 @@ final class Placement {
     }
 
     private void learn(String name, Slot slot) {
-        if (settings.isTwoNode() && members.size() == 2) {
+        if (staysQuorateAlone() && members.size() == 2) {
             slot.mayStartAlone |= reports.values().stream().anyMatch(Report::isLeaving);
         }
         for (Entry other : others(name).values()) {
@@ -237,7 +283,7 @@ final class Placement {
                 stop(
                         name,
                         slot,
-                        PlacementSettings.FORCED_STOP_MILLIS,
+                        InstanceLease.STOP_MILLIS,
                         members.isEmpty()
                                 ? "this node has left the supervisors' process group"
                                 : "this node has lost quorum");
@@ -253,7 +299,7 @@ final class Placement {
             slot.isIncumbent = true;
             slot.mayStartAlone = true;
             slot.newestToken = slot.claimToken;
-            actions.start(name, slot.claimToken);
+            actions.start(name, slot.claimToken, lease);
         }
     }
 
@@ -290,9 +336,14 @@ final class Placement {
                         + (other.getValue().isStarted() ? " runs it." : " runs it without \"singleton: yes\".");
             }
         }
-        return haveAbsentNodesStopped()
-                ? ""
-                : "Absent nodes get " + settings.takeoverDelayMillis() + " ms to stop their instances.";
+        if (tokens.isExhausted()) {
+            return "The fencing tokens have reached their limit of " + FencingTokens.MAX_TOKEN
+                    + ". Stop all nodes, delete sam/.fencing-token in their state directories, and reset the highest token of each shared resource.";
+        }
+        return takeoverDelay
+                .awaitedNode()
+                .map(nodeId -> "Node " + Integer.toUnsignedString(nodeId) + " is absent, and may still run it.")
+                .orElse("");
     }
 
     private boolean isConnected() {
@@ -300,11 +351,12 @@ final class Placement {
     }
 
     private boolean needsConfirmation(Slot slot) {
-        return settings.isTwoNode() && quorum.members().size() == 1 && !slot.mayStartAlone;
+        return staysQuorateAlone() && quorum.members().size() == 1 && !slot.mayStartAlone;
     }
 
-    private boolean haveAbsentNodesStopped() {
-        return !takeoverDelay.isRunning() || members.containsAll(possibleOwners);
+    /** Returns whether both sides of a partition stay quorate. With a quorum provider, that means {@code two_node}. */
+    private boolean staysQuorateAlone() {
+        return lease.times().guarantee() == Guarantee.NONE;
     }
 
     private boolean isChosen(String name, Slot slot) {
@@ -328,10 +380,14 @@ final class Placement {
 
     private Set<Claim> acknowledgements() {
         Set<Claim> claims = new HashSet<>();
-        if (haveAbsentNodesStopped()) {
+        if (takeoverDelay.awaitedNode().isEmpty()) {
             reports.forEach((nodeId, report) -> report.entries().values().stream()
                     .filter(entry -> entry.claimToken() != 0 && !entry.isStarted())
                     .forEach(entry -> claims.add(new Claim(nodeId, entry.claimToken()))));
+        }
+        if (claims.removeIf(claim -> !tokens.isDurable(claim.token())) && !isStoring) {
+            isStoring = true;
+            actions.store(tokens.highest());
         }
         return claims;
     }

@@ -5,13 +5,14 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.totem.Lease;
+import carousel.text.log.Futures;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,8 @@ public final class PlacementService {
     /** An owner also polls the quorum, because quorum listeners run on a pool that other code can occupy. */
     private static final long QUORUM_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private static final long STORE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** Passes the decisions to the supervisor. The methods must not block. */
     public interface Listener {
         void granted(String name, Permit permit);
@@ -37,7 +40,8 @@ public final class PlacementService {
     }
 
     private final EventLoop loop;
-    private final Supplier<QuorumState> quorum;
+    private final NodeLease lease;
+    private final TokenStore store;
     private final Listener listener;
     private final Placement placement;
     private final PlacementGroup group;
@@ -50,16 +54,15 @@ public final class PlacementService {
             EventLoop loop,
             PlacementSettings settings,
             Supplier<QuorumState> quorum,
-            AtomicLong highestToken,
+            NodeLease lease,
+            FencingTokens tokens,
+            TokenStore store,
             Listener listener) {
         this.loop = loop;
-        this.quorum = quorum;
+        this.lease = lease;
+        this.store = store;
         this.listener = listener;
-        placement = new Placement(
-                settings,
-                loop,
-                new FencingTokens(highestToken, () -> System.currentTimeMillis() / 1000),
-                new Effects());
+        placement = new Placement(settings, loop, quorum, lease::current, tokens, new Effects());
         group = new PlacementGroup(loop, placement);
         quorumPoll = loop.newTimer(this::readQuorum);
     }
@@ -68,7 +71,7 @@ public final class PlacementService {
         loop.tryExecute(() -> placement.configure(settings));
     }
 
-    /** Rereads the quorum and the cpg service. */
+    /** Rereads the quorum, the lease and the cpg service. */
     public void refresh(Supplier<@Nullable Cpg> cpg) {
         loop.tryExecute(() -> {
             readQuorum();
@@ -77,7 +80,12 @@ public final class PlacementService {
     }
 
     private void readQuorum() {
-        placement.quorumChanged(quorum.get());
+        placement.checkQuorum();
+        permits.forEach((token, permit) -> {
+            if (permit.lease().hasEnded()) {
+                placement.leaseEnded(token);
+            }
+        });
         if (!permits.isEmpty()) {
             quorumPoll.start(QUORUM_POLL_NANOS);
         }
@@ -87,6 +95,7 @@ public final class PlacementService {
     public void localChanged(Map<String, LocalState> states, Set<Long> returnedTokens) {
         loop.tryExecute(() -> {
             permits.keySet().removeAll(returnedTokens);
+            returnedTokens.forEach(lease::release);
             placement.localChanged(states, returnedTokens);
         });
     }
@@ -117,8 +126,8 @@ public final class PlacementService {
         }
 
         @Override
-        public void start(String name, long token) {
-            Permit permit = new Permit(token);
+        public void start(String name, long token, Lease decided) {
+            Permit permit = lease.grant(token, decided);
             permits.put(token, permit);
             if (!quorumPoll.isRunning()) {
                 quorumPoll.start(QUORUM_POLL_NANOS);
@@ -129,9 +138,33 @@ public final class PlacementService {
         @Override
         public void stop(String name, long token, long timeoutMillis, String reason) {
             Permit permit = Objects.requireNonNull(permits.get(token));
+            if (timeoutMillis <= InstanceLease.STOP_MILLIS) {
+                // The node may have left the group but not the ring. The other nodes then wait for only one lease.
+                permit.lease().stopRenewing();
+            }
             loop.newTimer(permit::expire).start(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
             listener.revoked(name, timeoutMillis);
             LOG.info("Stopping singleton {}, because {}.", name, reason);
+        }
+
+        @Override
+        public void store(long token) {
+            Futures.whenDone(
+                    store.write(token),
+                    LOG,
+                    "Storing the fencing token",
+                    (nothing, failure) -> loop.tryExecute(() -> stored(token, failure)));
+        }
+
+        private void stored(long token, @Nullable Throwable failure) {
+            if (failure == null) {
+                placement.stored(token);
+            } else {
+                LOG.error(
+                        "No singleton can start, because this node cannot store the fencing token: {}. Repair its state directory.",
+                        failure.toString());
+                loop.newTimer(() -> store(token)).start(STORE_RETRY_NANOS);
+            }
         }
 
         @Override

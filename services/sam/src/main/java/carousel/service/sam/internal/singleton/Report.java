@@ -23,9 +23,6 @@ import java.util.Set;
 record Report(long highestToken, boolean isLeaving, Map<String, Entry> entries, Set<Claim> acknowledged) {
     private static final int VERSION = 1;
 
-    /** Leaves enough higher numbers that counting on from a received token cannot overflow. */
-    private static final long MAX_TOKEN = 1L << 62;
-
     /**
      * One application on one node. Each token is 0 if there is none.
      *
@@ -53,6 +50,11 @@ record Report(long highestToken, boolean isLeaving, Map<String, Entry> entries, 
 
     /** A node's request to start an instance. A node never uses a token twice, not even for another application. */
     record Claim(int nodeId, long token) {}
+
+    /** Returns whether the sender runs no instance, and will start none. */
+    boolean isHandedOver() {
+        return isLeaving && entries.values().stream().noneMatch(Entry::mayBeRunning);
+    }
 
     ByteBuffer encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -91,7 +93,7 @@ record Report(long highestToken, boolean isLeaving, Map<String, Entry> entries, 
         if (version != VERSION) {
             throw new IOException("its format version is " + version + ", expected " + VERSION);
         }
-        long highestToken = token(in, MAX_TOKEN);
+        long highestToken = token(in, FencingTokens.MAX_TOKEN);
         boolean isLeaving = in.readBoolean();
         Map<String, Entry> entries = new HashMap<>();
         for (int left = in.readUnsignedShort(); left > 0; left--) {

@@ -1,5 +1,6 @@
 package carousel.service.sam.internal.singleton;
 
+import static carousel.service.sam.internal.singleton.SimulatedCluster.LEASE_MILLIS;
 import static carousel.service.sam.internal.singleton.SimulatedCluster.NAMES;
 import static carousel.service.sam.internal.singleton.SimulatedCluster.SETTLE_MILLIS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,8 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.quorum.QuorumState;
-import carousel.api.totem.RingId;
+import carousel.api.totem.FailoverTimes.Guarantee;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,10 @@ class PlacementTest {
     /** Starts all nodes, with the applications on node 1. */
     private void start(int size) {
         cluster = new SimulatedCluster(size, new Random(1));
+        startAll(size);
+    }
+
+    private void startAll(int size) {
         settle(IntStream.generate(() -> 1).limit(size).toArray());
         for (LocalState state : List.of(LocalState.ABSENT, READY)) {
             IntStream.rangeClosed(2, size).forEach(id -> exit(id, state));
@@ -59,21 +64,36 @@ class PlacementTest {
 
     @Test
     void neverRunsTwoInstancesAndTokensRise() {
-        simulate(Integer.getInteger("carousel.seeds", 100), SimulatedCluster.SKEW_MILLIS);
+        int seeds = Integer.getInteger("carousel.seeds", 100);
+        simulate(seeds, each -> each.guarantee = Guarantee.LEASE);
+        simulate(seeds, each -> each.guarantee = Guarantee.TIMEOUTS);
+        simulate(seeds, each -> each.node(1).storedSequence = 1L << 62);
     }
 
     @Test
-    void simulationFindsTwoInstancesIfTheDelayIgnoresTheSkew() {
-        AssertionError failure = assertThrows(AssertionError.class, () -> simulate(100, 0));
+    void simulationFindsTwoInstancesIfTheDelayIgnoresTheOverlap() {
+        assertFindsTwoInstances(each -> {
+            each.guarantee = Guarantee.TIMEOUTS;
+            each.assumedSkewMillis = 0;
+        });
+    }
+
+    @Test
+    void simulationFindsTwoInstancesIfTheGuardIsLate() {
+        assertFindsTwoInstances(each -> each.guardStopMillis += 1500);
+    }
+
+    private void assertFindsTwoInstances(Consumer<SimulatedCluster> mistake) {
+        AssertionError failure = assertThrows(AssertionError.class, () -> simulate(100, mistake));
         assertTrue(failure.toString().contains("second instance"), failure.toString());
     }
 
-    private void simulate(int seeds, long assumedSkewMillis) {
+    private void simulate(int seeds, Consumer<SimulatedCluster> setup) {
         for (int seed = 0; seed < seeds; seed++) {
             Random random = new Random(seed);
             int size = 2 + seed % 4;
             cluster = new SimulatedCluster(size, random);
-            cluster.assumedSkewMillis = assumedSkewMillis;
+            setup.accept(cluster);
             try {
                 runHistory(size, random);
             } catch (AssertionError e) {
@@ -88,7 +108,7 @@ class PlacementTest {
         for (int step = 0; step < 40; step++) {
             SimulatedCluster.Node node = cluster.node(1 + random.nextInt(size));
             String name = NAMES.get(random.nextInt(NAMES.size()));
-            switch (random.nextInt(11)) {
+            switch (random.nextInt(12)) {
                 case 0, 1 -> cluster.partition(random.ints(size, 1, 3).toArray());
                 case 2 -> cluster.partition(random.ints(size, 0, 3).toArray());
                 case 3 -> cluster.partition(whole);
@@ -96,6 +116,7 @@ class PlacementTest {
                 case 5 -> node.updateBundle();
                 case 6 -> node.exit(name, random.nextBoolean() ? LocalState.ABSENT : null);
                 case 7 -> cluster.owners(name).forEach(id -> cluster.node(id).exit(name, CRASH_LOOP));
+                case 8 -> freezeOwner(name, size, random);
                 default -> node.exit(name, READY);
             }
             cluster.advance(random.nextInt(random.nextBoolean() ? 60 : 15_000));
@@ -105,6 +126,124 @@ class PlacementTest {
         cluster.node(size).setJoined(true);
         cluster.advance(SETTLE_MILLIS);
         NAMES.forEach(name -> assertEquals(1, cluster.owners(name).size(), "Instances of " + name + " at the end"));
+    }
+
+    /** Freezes the owner, perhaps just after it has left the group, and later powers it off. */
+    private void freezeOwner(String name, int size, Random random) {
+        int[] sides = IntStream.generate(() -> 1).limit(size).toArray();
+        cluster.partition(sides);
+        cluster.advance(SimulatedCluster.SKEW_MILLIS);
+        if (size == 2 || cluster.guarantee != Guarantee.LEASE) {
+            return; // only a watchdog helps
+        }
+        for (int owner : cluster.owners(name)) {
+            cluster.node(owner).setJoined(random.nextBoolean());
+            cluster.advance(random.nextInt(2000));
+            cluster.node(owner).freeze();
+            cluster.partition(sides);
+            cluster.advance(SETTLE_MILLIS);
+            sides[owner - 1] = 0;
+            cluster.partition(sides);
+        }
+    }
+
+    private void assertStartsAfter(int nodeId, long delayMillis) {
+        long millis = cluster.millisUntilOwner("web", nodeId);
+        assertTrue(millis >= delayMillis && millis < delayMillis + 300, millis + " ms, expected " + delayMillis);
+    }
+
+    @Test
+    void successorWaitsOnlyForTheStopTimeAfterAQuorateRingWithoutTheOwner() {
+        for (int size : new int[] {3, 16}) {
+            start(size);
+            cluster.node(size).setJoined(false); // a witness
+            cluster.advance(SETTLE_MILLIS);
+            cluster.partition(
+                    IntStream.range(0, size).map(index -> Math.min(index, 1)).toArray());
+            assertStartsAfter(2, LEASE_MILLIS + 2290);
+        }
+    }
+
+    @Test
+    void successorWaitsForTheLeaseOfAnOwnerThatIsStillInTheRing() {
+        start(3);
+        cluster.node(1).setJoined(false);
+        assertStartsAfter(2, TakeoverDelay.millisAfter(LEASE_MILLIS));
+    }
+
+    @Test
+    void unrelatedChangesDoNotRestartTheDelay() {
+        start(5);
+        cluster.node(4).setJoined(false);
+        settle(1, 1, 1, 1, 0);
+        cluster.partition(1, 1, 1, 0, 0);
+        cluster.advance(LEASE_MILLIS);
+        exit(1, LocalState.ABSENT);
+        assertOwners(2);
+    }
+
+    @Test
+    void newSupervisorWaitsForAllAbsentNodes() {
+        start(3);
+        cluster.node(3).setJoined(false);
+        cluster.advance(SETTLE_MILLIS);
+        cluster.node(2).updateBundle();
+        cluster.node(1).exit("web", LocalState.ABSENT);
+        assertEquals("Node 3 is absent, and may still run it.", waitReasonAfter(200, 2));
+        assertStartsAfter(2, TakeoverDelay.millisAfter(LEASE_MILLIS) - 200);
+    }
+
+    private String waitReasonAfter(long millis, int nodeId) {
+        cluster.advance(millis);
+        return waitReason(nodeId);
+    }
+
+    @Test
+    void successorWaitsForTheOverlapIfThePreviousRingHadNoLease() {
+        cluster.guarantee = Guarantee.TIMEOUTS;
+        startAll(3);
+        cluster.guarantee = Guarantee.LEASE;
+        cluster.partition(0, 1, 1);
+        while (waitReason(2).isEmpty()) {
+            cluster.advance(1);
+        }
+        assertStartsAfter(2, TakeoverDelay.millisAfter(SimulatedCluster.SKEW_MILLIS) - 50);
+    }
+
+    @Test
+    void tokensRiseAcrossJumpsOfTheRingSequenceNumberWithResetClocks() {
+        start(3);
+        long[] sequences = {(1L << 29) - 12, 1L << 30, 1L << 31, 1L << 32, 1L << 40, 1L << 62, Long.MAX_VALUE - 99};
+        for (long sequence : sequences) {
+            for (int down = 1; down <= 3; down++) {
+                settle(0, 0, 0);
+                for (int id = 1; down == 1 && id <= 3; id++) {
+                    cluster.node(id).storedSequence = sequence;
+                }
+                cluster.epochSeconds -= 50_000_000;
+                settle(down == 1 ? 0 : 1, down == 2 ? 0 : 1, down == 3 ? 0 : 1);
+                assertOwners(down == 1 ? 2 : 1);
+            }
+        }
+    }
+
+    @Test
+    void largeTokenIsUsedOnlyWhenAllMembersHaveStoredIt() {
+        cluster.node(1).storedSequence = 1L << 40;
+        startAll(3);
+        cluster.node(3).hasDisk = false;
+        exit(1, READY);
+        cluster.advance(SETTLE_MILLIS);
+        assertOwners();
+    }
+
+    @Test
+    void startsNothingWhenTheTokensAreExhausted() {
+        start(3);
+        cluster.node(1).placement().delivered(2, new Report(FencingTokens.MAX_TOKEN, false, Map.of(), Set.of()));
+        exit(1, READY);
+        assertOwners();
+        assertTrue(waitReason(1).startsWith("The fencing tokens have reached their limit"), waitReason(1));
     }
 
     @Test
@@ -122,6 +261,8 @@ class PlacementTest {
     void cleanStopNeedsNoTakeoverDelay() {
         start(3);
         cluster.node(1).handOver();
+        assertOwners(2);
+        exit(2, READY);
         assertOwners(2);
     }
 
@@ -197,8 +338,8 @@ class PlacementTest {
         assertOwners();
         assertEquals("Node 3 has not reported its applications.", waitReason(1));
         start(1);
-        cluster.node(1).placement().quorumChanged(new QuorumState(false, true, new RingId(1, 8), List.of(1)));
-        cluster.advance(SETTLE_MILLIS);
+        cluster.hasQuorumProvider = false;
+        settle(1);
         assertOwners();
     }
 

@@ -3,7 +3,11 @@ package carousel.service.sam.internal.singleton;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.QuorumState;
+import carousel.api.totem.FailoverTimes;
+import carousel.api.totem.FailoverTimes.Guarantee;
+import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
 import java.util.ArrayDeque;
@@ -28,10 +32,15 @@ import org.jspecify.annotations.Nullable;
  * Runs real placements in virtual time, and checks at each start that no other instance runs and that the token has
  * risen. Each side of a partition keeps its old quorum for a while and delivers only its own messages meanwhile. Events
  * reach each node with their own delays, and applications use any part of their stop timeout.
+ *
+ * <p>With leases, a quorate ring forms only after the leases of the other nodes have ended, and a guard kills each
+ * instance at the end of its stop time.
  */
 final class SimulatedCluster {
     static final List<String> NAMES = List.of("db", "web");
     static final int SKEW_MILLIS = 4000;
+    static final int LEASE_MILLIS = 3800;
+    static final int RENEWAL_MILLIS = 600;
     static final int SETTLE_MILLIS = 30_000;
 
     private final ManualLoop loop = new ManualLoop();
@@ -43,12 +52,44 @@ final class SimulatedCluster {
     /** The skew that the nodes assume. A test lowers it to show that the checks can fail. */
     long assumedSkewMillis = SKEW_MILLIS;
 
+    /** The guarantee of the rings that form from now on, unless there are only two nodes. */
+    Guarantee guarantee = Guarantee.LEASE;
+
+    /** How long after the end of a lease a guard kills its instance. A test raises it to show that the checks can fail. */
+    long guardStopMillis = InstanceLease.STOP_MILLIS;
+
     long epochSeconds = 1_800_000_000;
+    boolean hasQuorumProvider = true;
 
     /** Creates a cluster whose nodes are down. Two nodes use {@code two_node}. */
     SimulatedCluster(int size, Random random) {
         this.random = random;
         IntStream.rangeClosed(1, size).forEach(id -> nodes.put(id, new Node(id)));
+        renewLeases();
+    }
+
+    private void renewLeases() {
+        nodes.values().forEach(Node::renewLease);
+        loop.newTimer(this::renewLeases).start(TimeUnit.MILLISECONDS.toNanos(RENEWAL_MILLIS));
+    }
+
+    private FailoverTimes times() {
+        if (nodes.size() == 2) {
+            return new FailoverTimes(Guarantee.NONE, 3000, 0, SKEW_MILLIS, 0, 0);
+        }
+        return guarantee == Guarantee.LEASE
+                ? new FailoverTimes(guarantee, 3000, LEASE_MILLIS, LEASE_MILLIS, 0, 0)
+                : new FailoverTimes(guarantee, 3000, 0, SKEW_MILLIS, 0, assumedSkewMillis);
+    }
+
+    /** Advances the time until the application runs on this node, and returns the milliseconds that this took. */
+    long millisUntilOwner(String name, int nodeId) {
+        long millis = 0;
+        for (; !owners(name).contains(nodeId); millis += 10) {
+            assertTrue(millis < SETTLE_MILLIS, "Node " + nodeId + " has not started " + name);
+            advance(10);
+        }
+        return millis;
     }
 
     Node node(int id) {
@@ -79,23 +120,35 @@ final class SimulatedCluster {
         nodes.values().forEach(node -> node.moveTo(sides[node.id - 1]));
         IntStream.of(sides).filter(side -> side != 0).distinct().forEach(side -> {
             pendingRings++;
-            within(SKEW_MILLIS, () -> formRing(side));
+            boolean isMajority =
+                    2 * IntStream.of(sides).filter(each -> each == side).count() > nodes.size();
+            if (isMajority
+                    && nodes.values().stream()
+                            .anyMatch(node -> node.lease.current().isRequired())) {
+                loop.newTimer(() -> formRing(side)).start(TimeUnit.MILLISECONDS.toNanos(LEASE_MILLIS));
+            } else {
+                within(SKEW_MILLIS, () -> formRing(side));
+            }
         });
     }
 
     private void formRing(int side) {
         pendingRings--;
-        List<Node> ring =
-                nodes.values().stream().filter(node -> node.side == side).toList();
+        List<Node> ring = nodes.values().stream()
+                .filter(node -> node.side == side && !node.isFrozen)
+                .toList();
+        if (ring.isEmpty()) {
+            return;
+        }
         List<Integer> ids = ring.stream().map(node -> node.id).toList();
         long sequence =
                 ring.stream().mapToLong(node -> node.storedSequence).max().orElseThrow() + 4;
         boolean isQuorate = nodes.size() == 2 || 2 * ids.size() > nodes.size();
         for (Node node : ring) {
             node.storedSequence = sequence;
-            node.quorum = new QuorumState(true, isQuorate, new RingId(ids.get(0), sequence), ids);
-            within(500, () -> node.placement().quorumChanged(node.quorum));
+            node.quorum = new QuorumState(hasQuorumProvider, isQuorate, new RingId(ids.get(0), sequence), ids);
         }
+        ring.forEach(Node::ringFormed);
         Set<Integer> group =
                 ring.stream().filter(node -> node.isJoined).map(node -> node.id).collect(Collectors.toSet());
         ring.stream().filter(node -> node.isJoined).forEach(node -> node.see(group));
@@ -108,10 +161,17 @@ final class SimulatedCluster {
         private final Map<String, LocalState> states = new TreeMap<>();
         private final Queue<Runnable> inbox = new ArrayDeque<>();
         private final AtomicLong highestToken = new AtomicLong();
+        private final NodeLease lease = new NodeLease(loop::nanoTime);
         private QuorumState quorum = QuorumState.UNDECIDED;
         private Set<Integer> group = Set.of();
         private @Nullable Supervisor supervisor;
-        private long storedSequence;
+        private boolean isFrozen;
+        private long storedToken;
+        long storedSequence;
+
+        /** Whether writes of the fencing token complete. */
+        boolean hasDisk = true;
+
         private int side;
         private boolean isJoined;
 
@@ -124,8 +184,48 @@ final class SimulatedCluster {
             return Objects.requireNonNull(supervisor).placement;
         }
 
+        private QuorumState state() {
+            return quorum.quorate() && !lease.current().covers(quorum.ring(), loop.nanoTime())
+                    ? new QuorumState(true, false, quorum.ring(), quorum.members())
+                    : quorum;
+        }
+
+        private void ringFormed() {
+            Lease before = lease.current();
+            boolean keepsLease = quorum.quorate() && before.isRequired() && !before.hasEnded(loop.nanoTime());
+            setLease(times(), quorum.quorate() ? LEASE_MILLIS : 0, keepsLease);
+            within(500, () -> placement().checkQuorum());
+        }
+
+        private void renewLease() {
+            long promises = nodes.values().stream()
+                    .filter(other -> other.side == side && !other.isFrozen && other.quorum.equals(quorum))
+                    .count();
+            Lease before = lease.current();
+            if (before.isRequired() && quorum.quorate() && !isFrozen && 2 * promises > nodes.size()) {
+                setLease(before.times(), LEASE_MILLIS, !before.hasEnded(loop.nanoTime()));
+            }
+            if (side != 0) {
+                placement().checkQuorum();
+            }
+        }
+
+        private void setLease(FailoverTimes times, long millis, boolean isUnbroken) {
+            long first = isUnbroken
+                    ? lease.current().firstRingSequence()
+                    : quorum.ring().sequence();
+            lease.update(new Lease(times, loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), first));
+        }
+
+        /** Freezes the JVM until the node is powered off. Its instances and their guards keep running. */
+        void freeze() {
+            isFrozen = side != 0;
+        }
+
         private void moveTo(int next) {
             if (side == 0 || next == 0) {
+                isFrozen = false;
+                lease.update(Lease.NOT_REQUIRED);
                 quorum = QuorumState.UNDECIDED;
                 highestToken.set(0);
                 group = Set.of();
@@ -140,12 +240,12 @@ final class SimulatedCluster {
             inbox.clear();
             supervisor = new Supervisor(this);
             placement().localChanged(states, Set.of());
-            placement().quorumChanged(quorum);
         }
 
         private List<Node> reachable() {
             return nodes.values().stream()
                     .filter(other -> other.isJoined
+                            && !other.isFrozen
                             && other.side == side
                             && !quorum.members().isEmpty()
                             && other.quorum.equals(quorum))
@@ -199,6 +299,9 @@ final class SimulatedCluster {
         /** Ends the instance, if there is one, and sets the application's state. Null removes the application. */
         void exit(String name, @Nullable LocalState next) {
             Long token = instances.remove(name);
+            if (token != null) {
+                lease.release(token);
+            }
             states.compute(name, (key, before) -> next);
             placement().localChanged(states, token == null ? Set.of() : Set.of(token));
         }
@@ -208,40 +311,80 @@ final class SimulatedCluster {
     private final class Supervisor implements Placement.Actions {
         private final Node node;
         private final Placement placement;
+        private final Map<String, Permit> permits = new HashMap<>();
 
         Supervisor(Node node) {
             this.node = node;
             placement = new Placement(
-                    new PlacementSettings(node.id, nodes.keySet(), assumedSkewMillis, nodes.size() == 2),
+                    new PlacementSettings(node.id, nodes.keySet()),
                     loop,
+                    node::state,
+                    node.lease::current,
                     new FencingTokens(
-                            node.highestToken, () -> epochSeconds + TimeUnit.NANOSECONDS.toSeconds(loop.nanoTime())),
+                            node.highestToken,
+                            node.storedToken,
+                            () -> epochSeconds * 1000 + TimeUnit.NANOSECONDS.toMillis(loop.nanoTime())),
                     this);
+        }
+
+        private boolean isActive() {
+            return equals(node.supervisor) && !node.isFrozen;
         }
 
         @Override
         public void send(Report report) {
-            if (equals(node.supervisor) && node.isJoined) {
+            if (isActive() && node.isJoined) {
                 node.reachable()
                         .forEach(other -> other.post(() -> other.placement().delivered(node.id, report)));
             }
         }
 
         @Override
-        public void start(String name, long token) {
-            if (equals(node.supervisor)) {
+        public void start(String name, long token, Lease lease) {
+            if (isActive()) {
                 assertEquals(List.of(), owners(name), "Node " + node.id + " starts a second instance of " + name);
                 assertTrue(token > lastTokens.getOrDefault(name, 0L), "The token of " + name + " has not risen");
                 lastTokens.put(name, token);
                 node.instances.put(name, token);
+                Permit permit = node.lease.grant(token, lease);
+                permits.put(name, permit);
+                LoopTimer guard = loop.newTimer(() -> kill(name, token));
+                permit.lease().passTo(endNanos -> {
+                    guard.cancel();
+                    endNanos.ifPresent(nanos ->
+                            guard.start(nanos - loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(guardStopMillis)));
+                    return true;
+                });
             }
         }
 
         @Override
         public void stop(String name, long token, long timeoutMillis, String reason) {
+            if (!isActive()) {
+                return;
+            }
+            if (timeoutMillis <= InstanceLease.STOP_MILLIS) {
+                Objects.requireNonNull(permits.get(name)).lease().stopRenewing();
+            }
             within(timeoutMillis, () -> {
-                if (node.instances.getOrDefault(name, 0L) == token) {
-                    node.exit(name, node.states.get(name));
+                if (!node.isFrozen) {
+                    kill(name, token);
+                }
+            });
+        }
+
+        private void kill(String name, long token) {
+            if (node.instances.getOrDefault(name, 0L) == token) {
+                node.exit(name, node.states.get(name));
+            }
+        }
+
+        @Override
+        public void store(long token) {
+            within(50, () -> {
+                if (isActive() && node.hasDisk) {
+                    node.storedToken = token;
+                    placement.stored(token);
                 }
             });
         }

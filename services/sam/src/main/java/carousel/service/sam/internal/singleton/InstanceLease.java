@@ -1,0 +1,95 @@
+package carousel.service.sam.internal.singleton;
+
+import carousel.api.totem.FailoverTimes;
+import carousel.api.totem.Lease;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lease of one instance of a singleton. It follows the node's {@link Lease} until it ends once, and passes each
+ * change to the instance's guard. Thread-safe. No method blocks, because the node's event loop calls {@link #update}.
+ */
+public final class InstanceLease {
+    /**
+     * The time from the end of the lease until the instance's processes are killed. It is a constant, because a node
+     * cannot know the {@code stop_timeout} in the file of an unreachable node.
+     */
+    public static final long STOP_MILLIS = 2000;
+
+    /** Stops the instance when its lease ends, even if the JVM is frozen. */
+    @FunctionalInterface
+    public interface Holder {
+        /**
+         * Sets the end of the lease, without blocking. Returns false if that is impossible.
+         *
+         * @param endNanos the end on the clock of the node's event loop; empty while the ring uses no leases
+         */
+        boolean setEnd(OptionalLong endNanos);
+    }
+
+    private final LongSupplier clockNanos;
+    private Lease lease;
+    private OptionalLong endNanos;
+    private @Nullable Holder holder;
+    private boolean isRenewable = true;
+
+    InstanceLease(Lease initial, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
+        lease = initial;
+        endNanos = initial.isRequired() ? OptionalLong.of(initial.endNanos()) : OptionalLong.empty();
+    }
+
+    /** Returns whether other nodes may have been quorate without this node between two of its leases. */
+    static boolean hasGap(Lease earlier, Lease later) {
+        return earlier.isRequired()
+                && (later.isRequired()
+                        ? later.firstRingSequence() != earlier.firstRingSequence()
+                        : later.times().equals(FailoverTimes.UNKNOWN));
+    }
+
+    /** Passes the current end and all later ones to a holder. The lease ends if the holder cannot take one. */
+    public synchronized void passTo(Holder next) {
+        holder = next;
+        setEnd(endNanos);
+    }
+
+    public synchronized boolean hasEnded() {
+        return endNanos.isPresent() && clockNanos.getAsLong() - endNanos.getAsLong() >= 0;
+    }
+
+    /** Lets later changes only shorten the lease. */
+    synchronized void stopRenewing() {
+        isRenewable = false;
+    }
+
+    /** Stops calling the holder, after the instance has exited. */
+    synchronized void close() {
+        holder = null;
+    }
+
+    synchronized void update(Lease next) {
+        if (hasEnded()) {
+            return;
+        }
+        long nowNanos = clockNanos.getAsLong();
+        OptionalLong wanted;
+        if (next.hasEnded(nowNanos) || hasGap(lease, next)) {
+            wanted = OptionalLong.of(nowNanos); // the other nodes learn of this later, so the stop time starts now
+        } else {
+            wanted = next.isRequired() ? OptionalLong.of(next.endNanos()) : OptionalLong.empty();
+        }
+        lease = next;
+        if (isRenewable ? !wanted.equals(endNanos) : isShorter(wanted)) {
+            setEnd(wanted);
+        }
+    }
+
+    private boolean isShorter(OptionalLong wanted) {
+        return wanted.isPresent() && (endNanos.isEmpty() || wanted.getAsLong() - endNanos.getAsLong() < 0);
+    }
+
+    private void setEnd(OptionalLong next) {
+        endNanos = holder == null || holder.setEnd(next) ? next : OptionalLong.of(clockNanos.getAsLong());
+    }
+}

@@ -1,0 +1,163 @@
+package carousel.service.sam.internal.singleton;
+
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.api.quorum.QuorumState;
+import carousel.api.totem.FailoverTimes;
+import carousel.api.totem.FailoverTimes.Guarantee;
+import carousel.api.totem.Lease;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tracks until when the nodes outside the supervisors' group may still run an instance. Each of them gets the stop time
+ * after the last moment at which it could act as an owner:
+ *
+ * <ul>
+ *   <li>A node that leaves the group stops renewing its guards' deadlines, so that moment is at most one lease away.
+ *   <li>A quorate ring without a node shows that the node's lease has already ended (O-4).
+ *   <li>A node outside the group cannot start an instance while this node stays in the group and keeps its lease. After
+ *       any gap in that, all absent nodes count as having just left.
+ *   <li>Without a lease, such a gap can go unnoticed, and an absent node can stay quorate for the published overlap.
+ *       All absent nodes therefore get that time after each ring change.
+ * </ul>
+ */
+final class TakeoverDelay {
+    /** Allows for scheduling delays, and for the kernel to terminate the processes. */
+    private static final long KILL_MARGIN_MILLIS = 250;
+
+    /** The clocks of two nodes may each be off by 1 %. */
+    private static final long DRIFT_PERCENT = 2;
+
+    private final EventLoop loop;
+    private final LoopTimer timer;
+
+    /** The nodes that may have an instance. A node that was removed from the nodelist stays until the delay is over. */
+    private final Set<Integer> possibleOwners = new TreeSet<>();
+
+    /** When the instances of an absent node have exited. A node without an entry has none, apart from an overlap. */
+    private final Map<Integer, Long> stoppedNanos = new HashMap<>();
+
+    /** When the instances of nodes that were in a ring without a lease have exited. */
+    private long overlapEndNanos;
+
+    private QuorumState quorum = QuorumState.UNDECIDED;
+    private Lease lease = Lease.NOT_REQUIRED;
+    private Set<Integer> group = Set.of();
+
+    // The worst case of the quorate rings since the one in which this node last was in the group.
+    private long maxMemberMillis;
+    private long maxOverlapMillis;
+    private boolean hadRingWithoutLease;
+
+    /** Creates a delay that runs {@code changed} whenever {@link #awaitedNode} changes through the passing of time. */
+    TakeoverDelay(EventLoop loop, Runnable changed) {
+        this.loop = loop;
+        overlapEndNanos = loop.nanoTime();
+        timer = loop.newTimer(() -> {
+            startTimer();
+            changed.run();
+        });
+    }
+
+    /** Returns the delay for a node that can act as an owner for this much longer. */
+    static long millisAfter(long ownerMillis) {
+        return (ownerMillis + InstanceLease.STOP_MILLIS) * (100 + DRIFT_PERCENT) / 100 + KILL_MARGIN_MILLIS;
+    }
+
+    /** Records that a member has confirmed that it runs no instance and starts none. Call it as the member leaves. */
+    void leftCleanly(int nodeId) {
+        group = new TreeSet<>(group);
+        group.remove(nodeId);
+    }
+
+    /** Applies the current view. {@code nextGroup} is empty while this node is not a member. */
+    void update(Set<Integer> configured, QuorumState nextQuorum, Lease nextLease, Set<Integer> nextGroup) {
+        if (isConnected(quorum, group) && awaitedNode().isEmpty()) {
+            possibleOwners.clear();
+        }
+        possibleOwners.addAll(configured);
+        possibleOwners.addAll(quorum.members());
+        possibleOwners.addAll(nextQuorum.members());
+        possibleOwners.addAll(group);
+        possibleOwners.addAll(nextGroup);
+        if (nextQuorum.quorate()) {
+            include(nextLease.times());
+        }
+
+        boolean isConnected = isConnected(nextQuorum, nextGroup);
+        boolean hadGap = !isConnected(quorum, group) || InstanceLease.hasGap(lease, nextLease);
+        long leftNanos = endOfDelay(Math.max(maxMemberMillis, maxOverlapMillis));
+        (isConnected && hadGap ? possibleOwners : group).forEach(nodeId -> stoppedNanos.put(nodeId, leftNanos));
+        stoppedNanos.keySet().removeAll(nextGroup);
+
+        boolean isNewRing = !nextQuorum.ring().equals(quorum.ring()) || nextLease.isRequired() != lease.isRequired();
+        if (isConnected && (hadGap || isNewRing)) {
+            startRing(nextLease.times());
+        }
+        if (isConnected && !hadRingWithoutLease) {
+            long evictedNanos = endOfDelay(0);
+            stoppedNanos.replaceAll((nodeId, nanos) ->
+                    nextQuorum.members().contains(nodeId) || nanos - evictedNanos < 0 ? nanos : evictedNanos);
+        }
+        quorum = nextQuorum;
+        lease = nextLease;
+        group = nextGroup;
+        startTimer();
+    }
+
+    private static boolean isConnected(QuorumState quorum, Set<Integer> group) {
+        return quorum.quorate() && !group.isEmpty();
+    }
+
+    private void include(FailoverTimes times) {
+        // With two_node, an absent node may be running in a partition that this node has yet to detect.
+        long memberMillis = times.guarantee() == Guarantee.NONE ? times.failoverMillis() : times.leaseMillis();
+        maxMemberMillis = Math.max(maxMemberMillis, memberMillis);
+        if (times.guarantee() == Guarantee.TIMEOUTS) {
+            maxOverlapMillis = Math.max(maxOverlapMillis, times.overlapMillis());
+        }
+        hadRingWithoutLease |= times.guarantee() != Guarantee.LEASE;
+    }
+
+    private void startRing(FailoverTimes times) {
+        long endNanos = endOfDelay(maxOverlapMillis);
+        if (hadRingWithoutLease && endNanos - overlapEndNanos > 0) {
+            overlapEndNanos = endNanos;
+        }
+        maxMemberMillis = 0;
+        maxOverlapMillis = 0;
+        hadRingWithoutLease = false;
+        include(times);
+    }
+
+    private long endOfDelay(long ownerMillis) {
+        return loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisAfter(ownerMillis));
+    }
+
+    /** Returns an absent node that may still run an instance, or empty if the delay is over. */
+    Optional<Integer> awaitedNode() {
+        return possibleOwners.stream()
+                .filter(nodeId -> remainingNanos(nodeId) > 0)
+                .findFirst();
+    }
+
+    private long remainingNanos(int nodeId) {
+        long nowNanos = loop.nanoTime();
+        return group.contains(nodeId)
+                ? 0
+                : Math.max(overlapEndNanos - nowNanos, stoppedNanos.getOrDefault(nodeId, nowNanos) - nowNanos);
+    }
+
+    private void startTimer() {
+        possibleOwners.stream()
+                .mapToLong(this::remainingNanos)
+                .filter(nanos -> nanos > 0)
+                .min()
+                .ifPresent(timer::start);
+    }
+}

@@ -1,0 +1,72 @@
+package carousel.service.sam.internal.singleton;
+
+import carousel.api.process.DaemonThreads;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.CompletableFuture;
+
+/** Stores the highest fencing token as a decimal number. The file exists only after a large ring sequence number. */
+public final class TokenFile implements TokenStore {
+    private final Path directory;
+    private final Path file;
+
+    /** Uses a file in the supervisor's directory. Its name starts with a dot, unlike that of an application. */
+    public TokenFile(Path directory) {
+        this.directory = directory;
+        file = directory.resolve(".fencing-token");
+    }
+
+    /** Returns the stored token, or 0 if there is none. Blocks on the disk. */
+    public long read() throws IOException {
+        String content;
+        try {
+            content = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+        } catch (NoSuchFileException e) {
+            return 0;
+        }
+        try {
+            long token = Long.parseLong(content);
+            if (token > 0 && token <= FencingTokens.MAX_TOKEN) {
+                return token;
+            }
+        } catch (NumberFormatException e) {
+            // reported below
+        }
+        throw new IOException(file + " is damaged, expected a number from 1 to " + FencingTokens.MAX_TOKEN
+                + "; copy the file from another node");
+    }
+
+    @Override
+    public CompletableFuture<Void> write(long token) {
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        Runnable task = () -> {
+            try {
+                replace(token);
+                written.complete(null);
+            } catch (IOException e) {
+                written.completeExceptionally(e);
+            }
+        };
+        DaemonThreads.named("carousel-sam-token").newThread(task).start();
+        return written;
+    }
+
+    private void replace(long token) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        Files.writeString(next, token + "\n");
+        force(next);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        force(directory);
+    }
+
+    private static void force(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package carousel.service.sam.internal.singleton;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.totem.FailoverTimes;
+import carousel.api.totem.FailoverTimes.Guarantee;
+import carousel.api.totem.Lease;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests which changes of the node's lease reach the guard of an instance. */
+class InstanceLeaseTest {
+    private static final FailoverTimes LEASED = new FailoverTimes(Guarantee.LEASE, 3000, 3800, 3800, 0, 0);
+    private static final Lease UNLEASED =
+            new Lease(new FailoverTimes(Guarantee.TIMEOUTS, 3000, 0, 7000, 0, 4000), 0, 0);
+    private static final long NO_END = -1;
+
+    private long nowNanos = 10;
+    private final NodeLease node = new NodeLease(() -> nowNanos);
+    private final List<Long> ends = new ArrayList<>();
+    private final Permit permit = grant();
+
+    private static Lease until(long endNanos) {
+        return new Lease(LEASED, endNanos, 4);
+    }
+
+    private Permit grant() {
+        node.update(until(100));
+        return node.grant(1, node.current());
+    }
+
+    @BeforeEach
+    void attachGuard() {
+        permit.lease().passTo(endNanos -> ends.add(endNanos.orElse(NO_END)));
+    }
+
+    @Test
+    void followsTheNodeUntilTheLeaseHasEndedOnce() {
+        assertFalse(node.update(until(200)));
+        assertTrue(node.update(UNLEASED));
+        node.update(until(300));
+        assertFalse(permit.isExpired());
+        nowNanos = 300;
+        assertTrue(node.update(until(400)));
+        node.update(UNLEASED);
+        assertEquals(List.of(100L, 200L, NO_END, 300L), ends);
+        assertTrue(permit.isExpired());
+    }
+
+    @Test
+    void releaseStartsTheStopTimeNow() {
+        node.update(until(0));
+        assertEquals(List.of(100L, 10L), ends);
+    }
+
+    @Test
+    void endsWhenTheNodeStopsReportingIt() {
+        node.end();
+        assertEquals(List.of(100L, 10L), ends);
+    }
+
+    @Test
+    void stoppingInstanceGetsNoMoreTime() {
+        permit.lease().stopRenewing();
+        node.update(until(200));
+        node.update(UNLEASED);
+        node.update(until(50));
+        assertEquals(List.of(100L, 50L), ends);
+    }
+
+    @Test
+    void decisionFromBeforeAGapStartsNothing() {
+        node.update(new Lease(LEASED, 200, 8));
+        assertTrue(node.grant(2, until(100)).isExpired());
+    }
+
+    @Test
+    void endsIfTheGuardCannotTakeIt() {
+        permit.lease().passTo(endNanos -> false);
+        assertTrue(permit.isExpired());
+    }
+}
