@@ -146,6 +146,10 @@ public final class SimulatedNode implements TotemListener {
             opened.open(made, settings.tokenMillis());
             attachQuorum(layer.daemons().contains(id) ? null : made);
             votes().ifPresent(member -> hostedServices.add(new LeasedQuorum(simulation, this, member)));
+            SimulatedSingletons singletons = simulation.singletons();
+            if (singletons != null) {
+                hostedServices.add(singletons.started(this, loop, log));
+            }
         });
         loop.at(time.nowNanos() + START_DELAY_NANOS, made::start);
     }
@@ -260,6 +264,10 @@ public final class SimulatedNode implements TotemListener {
     public void loseStore() {
         storedSequence = 0;
         storeLost = true;
+        SimulatedSingletons singletons = simulation.singletons();
+        if (singletons != null) {
+            singletons.stateLost(id);
+        }
     }
 
     /** Sets what the store holds. */

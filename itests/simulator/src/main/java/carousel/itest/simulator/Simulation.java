@@ -31,6 +31,7 @@ public final class Simulation {
 
     private static final long VOTE_FILE = 0x66696c65L;
     private static final long SATELLITES = 0x736174L;
+    private static final long SINGLETONS = 0x73616dL;
 
     /** The source of all randomness. */
     public final Random random;
@@ -51,6 +52,7 @@ public final class Simulation {
     private @Nullable Trace trace;
     private @Nullable QuorumCheck votes;
     private @Nullable SimulatedSatellites satellites;
+    private @Nullable SimulatedSingletons singletons;
 
     /** Creates a simulation without nodes. */
     public Simulation(long seed, TotemFactory factory) {
@@ -120,6 +122,18 @@ public final class Simulation {
     @Nullable
     SimulatedSatellites satellites() {
         return satellites;
+    }
+
+    /** Makes nodes with the link layer that start from now on run a singleton, with or without random faults. */
+    public SimulatedSingletons addSingleton(boolean hasFaults) {
+        SimulatedSingletons added = new SimulatedSingletons(this, new Random(seed ^ SINGLETONS), hasFaults);
+        singletons = added;
+        return added;
+    }
+
+    @Nullable
+    SimulatedSingletons singletons() {
+        return singletons;
     }
 
     /** Returns an event loop that runs on simulated time and belongs to no node. */

@@ -5,6 +5,7 @@ import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.LinkLayer;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.SimulatedSatellites;
+import carousel.itest.simulator.SimulatedSingletons;
 import carousel.itest.simulator.Simulation;
 import carousel.itest.simulator.VoteCounter;
 import carousel.itest.simulator.check.Violation;
@@ -50,6 +51,7 @@ public final class Experiment {
     private final List<PathActions.When> waiting = new ArrayList<>();
     private boolean traffic = true;
     private @Nullable SimulatedSatellites satellites;
+    private @Nullable SimulatedSingletons singletons;
     private @Nullable Probe probe;
     private long faultyMillis;
     private long convergenceMillis;
@@ -73,6 +75,10 @@ public final class Experiment {
             FailoverChecker.attach(simulation, layer, plan.nodes().get(0));
         } else if (plan.mixedFaults()) {
             simulation.countVotes(counters);
+        }
+        // The supervisors' messages would add to the traffic that a probe measures.
+        if (layer != null && !layer.isMixed() && plan.probe() == null) {
+            singletons = simulation.addSingleton(plan.mixedFaults());
         }
         Probe.Settings probeSettings = plan.probe();
         if (probeSettings != null) {
@@ -159,8 +165,10 @@ public final class Experiment {
         if (around != null) {
             around.stopFaults();
         }
+        Optional.ofNullable(singletons).ifPresent(SimulatedSingletons::stopFaults);
         repairAndConverge();
         if (simulation.checker.areContentsIntact()) {
+            Optional.ofNullable(singletons).ifPresent(singleton -> singleton.finish(boundMillis()));
             if (around != null) {
                 around.finish();
             }

@@ -50,12 +50,17 @@ final class MutantLoader extends URLClassLoader {
 
     private static MutantLoader of(Mutation mutation, Class<?> component, String module, Path directory)
             throws IOException {
+        compile(mutation, module, directory);
+        return new MutantLoader(component, directory);
+    }
+
+    /** Compiles a mistake in a class of a module into the directory. */
+    static void compile(Mutation mutation, String module, Path directory) throws IOException {
         String source = Files.readString(findSource(module, mutation.file()));
         for (Mutation.Edit edit : mutation.edits()) {
             source = replace(source, edit);
         }
         compile(mutation.file(), source, directory);
-        return new MutantLoader(component, directory);
     }
 
     private static Path findSource(String module, String className) throws IOException {
