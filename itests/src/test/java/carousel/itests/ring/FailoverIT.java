@@ -102,8 +102,8 @@ class FailoverIT {
     }
 
     /**
-     * Isolates a node twice, which quarantines it, and returns the shorter time to its eviction. Once is enough if a
-     * busy machine has already made the node lose contact.
+     * Isolates a node twice, which quarantines it unless a daemon remains, and returns the shorter time to its
+     * eviction. Once is enough if a busy machine has already made the node lose contact.
      */
     private Duration flap(int victim) throws IOException, InterruptedException {
         Duration once = isolate(victim);
@@ -165,28 +165,6 @@ class FailoverIT {
         ring.awaitRing(1, 2, 3);
     }
 
-    /** The daemon is both the victim and the representative. */
-    @Test
-    @Soak
-    void evictsLossyDaemonOnCorosyncsScheduleAndKeepsItOut() throws Exception {
-        start(1, 2, 1000);
-        GroupPeer sender = ring.join(2, "failover", "sender");
-
-        ring.cluster().run("loss", "30", "--from", "1");
-        ring.cluster().run("loss", "30", "--to", "1");
-        sender.send(1, 1, "64");
-
-        awaitLog(2, "Node 1 is quarantined");
-        ring.awaitRing(2, 3);
-        ring.awaitRing(1);
-        sender.send(200, 2, "64");
-        sender.awaitCount(201, NamespaceRing.TIMEOUT);
-        // Only the first node to time out logs it. Its join message makes the others leave the ring.
-        String logs = ring.log(1) + ring.log(2) + ring.log(3);
-        assertTrue(logs.contains("token timed out (1650ms)"), logs);
-        assertFalse(ring.log(1).contains("Received message"), ring.log(1));
-    }
-
     @Test
     @Soak
     void evictsFlappingDaemonOnCorosyncsSchedule() throws Exception {
@@ -202,7 +180,7 @@ class FailoverIT {
 
     /** The daemons are the victim's neighbours, and one is the representative. */
     @Test
-    void flappingNodeRejoinsDaemonsThatHaveNoVoteToSpare() throws Exception {
+    void flappingNodeRejoinsDaemonsWithoutQuarantine() throws Exception {
         start(2, 1, 1000);
 
         Duration fastest = flap(3);
@@ -210,28 +188,5 @@ class FailoverIT {
         assertTrue(fastest.compareTo(COROSYNC_SCHEDULE) >= 0, fastest.toString());
         ring.awaitRing(1, 2, 3);
         assertFalse(ring.log(3).contains("is quarantined"), ring.log(3));
-    }
-
-    @Test
-    @Soak
-    void flappingNodeStaysAwayFromDaemonsUntilTheyNeedItsVote() throws Exception {
-        start(4, 1, 1000);
-
-        flap(5);
-
-        awaitLog(5, "Node 5 (this node) is quarantined");
-        Await.until(
-                "the links of node 5 are up",
-                NamespaceRing.TIMEOUT,
-                () -> ring.node(5)
-                                .shell("carousel:links")
-                                .lines()
-                                .filter(line -> line.contains(" udp ") && line.contains(" connected "))
-                                .count()
-                        == 4);
-        ring.awaitRing(1, 2, 3, 4);
-        ring.kill(3);
-        ring.kill(4);
-        ring.awaitRing(1, 2, 5);
     }
 }

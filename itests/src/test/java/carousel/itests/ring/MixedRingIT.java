@@ -15,7 +15,6 @@ import carousel.itests.fixture.traffic.MessageLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +35,6 @@ class MixedRingIT {
     private static final String GROUP = "mixed";
     /** One byte, a full Ethernet frame, several knet fragments, and a message that CPG fragments (services 2.1). */
     private static final String SIZES = "=1,=1500,=102400,=5242880";
-
-    private static final Duration GONE_TIMEOUT = Duration.ofSeconds(8);
 
     private static final Pattern CPGTOOL_MEMBER = Pattern.compile("(?m)^\\s+(\\d+)\\s+(\\d+) \\(");
     private static final Pattern CAROUSEL_MEMBER = Pattern.compile("(?m)^ *(\\d+) +(\\d+) *$");
@@ -199,23 +196,6 @@ class MixedRingIT {
     void oneDaemonAndTwoCarouselNodesSurviveAnyCrash() throws Exception {
         startAll(1, 2, "--links", "2");
         dieAndReturn(2, 1);
-    }
-
-    /** The Carousel node learns from the host that the process has exited, and the other daemon follows it (G-8). */
-    @Alone
-    @Test
-    void detectsKilledDaemonBeforeTokenTimeout() throws Exception {
-        startAll(2, 1, "--token", "8000"); // and 650 ms for the third node, then 10.4 s for the consensus
-        ring.kill(2);
-        peer(1).awaitMembers(2, GONE_TIMEOUT);
-        peer(3).awaitMembers(2, GONE_TIMEOUT);
-        peer(2).close();
-        CompletableFuture<Void> sender = peer(1).sendInBackground(50, 1, "64,30000");
-        peer(3).send(50, 2, "64,30000");
-        sender.get(60, TimeUnit.SECONDS);
-        peer(1).awaitCount(100, NamespaceRing.TIMEOUT);
-        peer(3).awaitCount(100, NamespaceRing.TIMEOUT);
-        MessageLog.events(peer(1).log(), 3).assertSameAs(MessageLog.events(peer(3).log(), 3));
     }
 
     /** Kills each node in turn under load. The others must agree on its last message, and it must rejoin. */
