@@ -1,9 +1,11 @@
 package carousel.itests.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Doctor;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
 import java.io.IOException;
@@ -123,8 +125,20 @@ class QuorumDeviceIT {
         }
     }
 
+    /** The token and consensus timeouts are 1000 and 1200 ms, and the default {@code sync_timeout} is 30 s. */
     @Test
     @Order(2)
+    void doctorStatesCorosyncsTimingAndTheWaitForTheDevice() throws Exception {
+        String text = Doctor.text(ring.node(NODE));
+        assertTrue(
+                text.contains("Failover  Corosync's timing; a failed node is removed in about 2200 ms,"
+                        + " and the quorum device can take up to 30000 ms more;"),
+                text);
+        assertTrue(text.contains("Guarantee timeouts; two partitions can be quorate for up to 32200 ms"), text);
+    }
+
+    @Test
+    @Order(3)
     void deviceKeepsOneNodeQuorateUntilTheOtherRejoins() throws Exception {
         ring.kill(DAEMON);
         await(
@@ -140,7 +154,7 @@ class QuorumDeviceIT {
     }
 
     @Test
-    @Order(3)
+    @Order(4)
     void stoppedDeviceLosesItsVote() throws Exception {
         Process device = PROGRAMS.get(2);
         device.descendants().forEach(ProcessHandle::destroy);
