@@ -105,8 +105,9 @@
     <!-- Tests end before the second compiler has paid for itself; without it a JVM would keep a fifth of the room for compiled code. Large pages spare a virtual machine many faults. -->
     <argLine>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xshare:auto</argLine>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- false in modules that are plain jars for users, see the profile baseline -->
-    <japicmp.skip>true</japicmp.skip>
+    <!-- false in modules that were released as plain jars for users in 0.2.0, or in 0.3.0; see the profile baseline -->
+    <japicmp2.skip>true</japicmp2.skip>
+    <japicmp3.skip>${japicmp2.skip}</japicmp3.skip>
     <bnd.version>7.3.0</bnd.version>
     <bnd.export.version>7.1.0</bnd.export.version>
     <felix.version>7.0.5</felix.version>
@@ -292,15 +293,13 @@
       </build>
     </profile>
     <profile>
-      <!-- Compares the plain jars for users with those of release 0.2.0; cnf/pom.xml does it for bundles. cnf/checks/check-api runs both. -->
+      <!-- Compares the plain jars for users with those of earlier releases; cnf/pom.xml does it for bundles. cnf/checks/check-api runs both. -->
       <id>baseline</id>
       <build>
         <plugins>
           <plugin>
             <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>0.27.0</version>
             <configuration>
-              <skip>${japicmp.skip}</skip>
-              <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.2.0/${project.artifactId}-0.2.0.jar</path></file></oldVersion>
               <parameter>
                 <onlyModified>true</onlyModified>
                 <excludes><exclude>carousel.sam.protocol</exclude></excludes>
@@ -308,7 +307,22 @@
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               </parameter>
             </configuration>
-            <executions><execution><id>baseline</id><goals><goal>cmp</goal></goals></execution></executions>
+            <executions>
+              <execution>
+                <id>baseline-0.2.0</id><goals><goal>cmp</goal></goals>
+                <configuration>
+                  <skip>${japicmp2.skip}</skip>
+                  <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.2.0/${project.artifactId}-0.2.0.jar</path></file></oldVersion>
+                </configuration>
+              </execution>
+              <execution>
+                <id>baseline-0.3.0</id><goals><goal>cmp</goal></goals>
+                <configuration>
+                  <skip>${japicmp3.skip}</skip>
+                  <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.3.0/${project.artifactId}-0.3.0.jar</path></file></oldVersion>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -8,6 +8,7 @@
   <name>Carousel Spring Boot Starter</name>
   <description>Runs a cluster node as a Spring bean, with health checks, metrics and a ShedLock provider</description>
   <properties>
+    <japicmp3.skip>false</japicmp3.skip>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.2.0</spring-boot4.version>
     <shedlock.version>6.6.1</shedlock.version>
