@@ -23,6 +23,7 @@ public final class Reassembly {
     private @Nullable ReassemblyBuffer[] buffers = new @Nullable ReassemblyBuffer[0];
     private int count;
     private long arrivals;
+    private int newestSequence;
 
     public Reassembly(ReassemblyPool pool, HandleCounters counters) {
         this.pool = pool;
@@ -34,9 +35,10 @@ public final class Reassembly {
      * duplicate detection window moves to a new sequence number.
      */
     public void expire(int reference) {
+        newestSequence = reference;
         for (int i = count - 1; i >= 0; i--) {
             ReassemblyBuffer buffer = at(i);
-            if ((reference - buffer.sequence() & NUMBER_MASK) > MAX_AGE) {
+            if ((reference - buffer.ageOrigin & NUMBER_MASK) > MAX_AGE) {
                 discard(i);
             }
         }
@@ -69,6 +71,10 @@ public final class Reassembly {
         }
         ReassemblyBuffer buffer = pool.take();
         buffer.begin(sequence, fragmentCount);
+        // After a restart of the sender that went unnoticed, all its packets are far behind the window. Counting their
+        // age from their own numbers would drop every fragmented message until the sender has caught up.
+        int lag = newestSequence - sequence & NUMBER_MASK;
+        buffer.ageOrigin = lag > MAX_AGE && lag <= DuplicateWindow.SLOTS ? newestSequence : sequence;
         buffers[count++] = buffer;
         return buffer;
     }

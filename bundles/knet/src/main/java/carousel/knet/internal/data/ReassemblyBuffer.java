@@ -11,6 +11,9 @@ final class ReassemblyBuffer {
 
     private final long[] received = new long[4];
     private ByteBuffer bytes = ByteBuffer.allocate(0);
+    /** The sequence number from which {@link Reassembly} counts the age of this message. */
+    int ageOrigin;
+
     private int sequence;
     private int fragmentCount;
     private int receivedCount;

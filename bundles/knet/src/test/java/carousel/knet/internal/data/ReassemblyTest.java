@@ -100,6 +100,16 @@ class ReassemblyTest {
     }
 
     @Test
+    void keepsAMessageOfARestartedSenderUntilTheWindowMoves() {
+        reassembly.expire(2500);
+        add(fragment(160, 3, 1, new byte[10]));
+        reassembly.expire(2500 + 32);
+        assertEquals(1, reassembly.size());
+        reassembly.expire(2500 + 33);
+        assertEquals(0, reassembly.size());
+    }
+
+    @Test
     void expiresOldMessagesAcrossTheWraparound() {
         add(fragment(65_530, 3, 1, new byte[10]));
         reassembly.expire((65_530 + 32) & 0xffff);
