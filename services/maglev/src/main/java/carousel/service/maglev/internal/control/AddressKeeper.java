@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class AddressKeeper implements ReconcileStep, FloatingHost {
     private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final OwnerRequirements requirements;
+    private final BooleanSupplier isQuorate;
     private final Consumer<Ability> abilityChanged;
     private final Runnable problemsChanged;
     private final Semaphore wakeups = new Semaphore(0);
@@ -51,8 +53,13 @@ final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** Confined to the installer thread. */
     private @Nullable Thread thread;
 
-    /** Both listeners are called on the keeper's thread and must not block. */
-    AddressKeeper(OwnerRequirements requirements, Consumer<Ability> abilityChanged, Runnable problemsChanged) {
+    /** The quorum query and both listeners are called on the keeper's thread and must not block. */
+    AddressKeeper(
+            OwnerRequirements requirements,
+            BooleanSupplier isQuorate,
+            Consumer<Ability> abilityChanged,
+            Runnable problemsChanged) {
+        this.isQuorate = isQuorate;
         this.requirements = requirements;
         this.abilityChanged = abilityChanged;
         this.problemsChanged = problemsChanged;
@@ -113,7 +120,9 @@ final class AddressKeeper implements ReconcileStep, FloatingHost {
         if (hasApplication) {
             requirements.poll();
         }
-        boolean isCurrent = System.nanoTime() - assignedNanos < ASSIGNMENT_NANOS;
+        // After a pause of the process, this thread can run before the event loop has withdrawn the assignment.
+        boolean isCurrent = System.nanoTime() - assignedNanos < ASSIGNMENT_NANOS
+                && (assignment.owned().isEmpty() || isQuorate.getAsBoolean());
         try (FloatingNetwork network = FloatingNetwork.open()) {
             FloatingPass pass = new FloatingPass(memory, network, now, isCurrent ? assignment : Assignment.NONE);
             wanted.forEach(floating -> pass.visit(floating, requirements.of(floating, now.findings())));

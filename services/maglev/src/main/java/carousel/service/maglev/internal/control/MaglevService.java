@@ -70,6 +70,7 @@ public final class MaglevService extends AbstractClusterService implements Local
         this.disk = disk;
         keeper = new AddressKeeper(
                 requirements,
+                this::isQuorate,
                 ability -> withElector(elector -> elector.abilityChanged(ability)),
                 installer::requestReconcile);
         installer.addStep(keeper);
