@@ -26,7 +26,7 @@ final class LeasedQuorum implements HostedServices {
         this.simulation = simulation;
         this.node = node;
         this.member = member;
-        member.counter().trackInThisThread(state -> {
+        member.counter().quorum().track(state -> {
             notifications.add(state);
             simulation.afterMillis(0, this::observe); // for a notification from a timer of the service
         });

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -53,25 +54,17 @@ public final class QuorumComponent implements Quorum, Votequorum {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
     private static final CmapValue OFF = CmapValue.unsigned8(0);
 
-    private final QuorumService quorum = new QuorumService(ForkJoinPool.commonPool());
+    private final QuorumService quorum;
     private final VotequorumKeys keys = new VotequorumKeys();
-    private final OrderedListeners<VotequorumListener> voteListeners =
-            new OrderedListeners<>(ForkJoinPool.commonPool(), LoggerFactory.getLogger("QUORUM"));
-    private final LoopCalls loopCalls = new LoopCalls(ForkJoinPool.commonPool(), VotequorumCalls.NOT_RUNNING);
-    private final VotequorumService votequorum = new VotequorumService(
-            loopCalls,
-            voteListeners,
-            quorum,
-            keys,
-            node -> new TrackingFile(node.control().stateDirectory(), TrackingFile::runOnNewThread));
-    private final VotequorumCalls calls = new VotequorumCalls(loopCalls, votequorum, voteListeners);
-
+    private final VotequorumService votequorum;
+    private final VotequorumCalls calls;
     private final Map<Icmap, CmapTrack> cancelKeys = new ConcurrentHashMap<>();
 
-    private final List<ServiceRegistration<ClusterService>> registrations;
+    private List<ServiceRegistration<ClusterService>> registrations = List.of();
 
     @Activate
     public QuorumComponent(BundleContext bundle) {
+        this();
         registrations = services().stream()
                 .map(service -> bundle.registerService(ClusterService.class, service, null))
                 .toList();
@@ -79,7 +72,22 @@ public final class QuorumComponent implements Quorum, Votequorum {
 
     /** Creates the component outside OSGi. The caller attaches its {@link #services} to a node. */
     public QuorumComponent() {
-        registrations = List.of();
+        this(ForkJoinPool.commonPool());
+    }
+
+    /** Creates the component outside OSGi, with the executor that calls listeners and completes futures. */
+    public QuorumComponent(Executor callbacks) {
+        quorum = new QuorumService(callbacks);
+        OrderedListeners<VotequorumListener> listeners =
+                new OrderedListeners<>(callbacks, LoggerFactory.getLogger("QUORUM"));
+        LoopCalls loopCalls = new LoopCalls(callbacks, VotequorumCalls.NOT_RUNNING);
+        votequorum = new VotequorumService(
+                loopCalls,
+                listeners,
+                quorum,
+                keys,
+                node -> new TrackingFile(node.control().stateDirectory(), TrackingFile::runOnNewThread));
+        calls = new VotequorumCalls(loopCalls, votequorum, listeners);
     }
 
     /** Returns the cluster services votequorum (5) and quorum (3). */

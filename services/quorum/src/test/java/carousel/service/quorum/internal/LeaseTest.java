@@ -123,7 +123,8 @@ class LeaseTest {
     void reportsEveryRuleThatLetsLessThanAMajorityBeQuorate() {
         assertEquals(Rule.TWO_NODE, reportedBy(VoteSettings.nodes(2).twoNode()).rule());
         assertEquals(2, reportedBy(VoteSettings.nodes(2).twoNode()).majority());
-        assertEquals(Rule.TIE_BREAKER, reportedBy(VoteSettings.nodes(4).lowest()).rule());
+        assertEquals(
+                Rule.TIE_BREAKER, reportedBy(VoteSettings.nodes(4).lowest()).rule());
         assertEquals(
                 Rule.TIE_BREAKER,
                 reportedBy(VoteSettings.nodes(3).lastManStanding()).rule());

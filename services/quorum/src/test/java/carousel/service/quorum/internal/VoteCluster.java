@@ -1,12 +1,12 @@
 package carousel.service.quorum.internal;
 
-import carousel.api.totem.Votes;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.service.LoopCalls;
 import carousel.api.totem.RingId;
+import carousel.api.totem.Votes;
 import carousel.itest.doubles.DirectLoop;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
@@ -252,7 +252,7 @@ final class VoteCluster {
                 loopCalls, listeners, quorum, keys, node -> new TrackingFile(state, Runnable::run));
         final VotequorumCalls calls = new VotequorumCalls(loopCalls, votequorum, listeners);
         final List<Boolean> reportedQuorum = new ArrayList<>();
-        Votes reportedVotes;
+        Votes reportedVotes = new Votes(Votes.Rule.NO_PROVIDER, Map.of(), 0, 0);
         List<Integer> members = List.of();
         private List<Integer> transitional = List.of();
         private @Nullable Ring ring;
