@@ -96,8 +96,8 @@ public interface Connectivity {
     }
 
     /**
-     * Returns whether the route in use is still losing pings. Unlike {@link #lossPercent}, this includes a loss so
-     * heavy that it looks like a series of outages. A pause of either node is no loss.
+     * Returns whether the route in use keeps losing pings. Unlike {@link #lossPercent}, this includes a loss so heavy
+     * that it looks like a series of outages. A single outage or a pause of either node is not enough.
      */
     default boolean isLossy(int hostId) {
         return false;
@@ -137,6 +137,9 @@ public interface Connectivity {
      * @throws IllegalArgumentException if the note is longer than {@link #MAX_NOTE_BYTES}
      */
     default void publish(ByteBuffer note) {}
+
+    /** Sends the published note to all peers now, this many times, so that it also passes paths with heavy loss. */
+    default void repeatNote(int copies) {}
 
     /**
      * Returns the note that a peer has passed to {@link #publish} since its process started. The buffer is read-only

@@ -46,7 +46,7 @@ public interface Node {
     }
 
     /**
-     * Forms a ring without another node immediately, instead of after the failure timeout. Call it when a reload has
+     * Forms a ring without another node as soon as that node cannot be quorate any more. Call it when a reload has
      * removed the links between the two nodes, because a node that is still reachable rejoins. Does nothing if that node
      * is not a member.
      *

@@ -124,6 +124,7 @@ public final class RingStates {
         moveTo(RingState.GATHER);
         tokenPassing.expectNoToken();
         gathering.keepOnlySelf();
+        commitment.skipSequence();
         if (gate.admits(gathering.candidates())) {
             propose();
         } else {

@@ -3,9 +3,9 @@ package carousel.engine.internal.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import org.junit.jupiter.api.BeforeEach;
 import carousel.api.service.SchedulingMiss;
 import carousel.itest.doubles.DirectLoop;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SchedulingMonitorTest {

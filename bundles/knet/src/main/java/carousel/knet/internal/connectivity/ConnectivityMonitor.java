@@ -383,15 +383,13 @@ public final class ConnectivityMonitor implements Connectivity {
     @Override
     public boolean isSuspect(int hostId) {
         PingHistory pings = pingsOf(hostId);
-        return pings != null && (pings.isSuspect() || pings.hasFailed());
+        return pings != null && pings.isUnsteady();
     }
 
     @Override
     public boolean isLossy(int hostId) {
         PingHistory pings = pingsOf(hostId);
-        return pings != null
-                && pings.hasFailed()
-                && (pings.lossPercent() >= PingHistory.HIGH_LOSS_PERCENT || !pings.isWorking(loop.nanoTime()));
+        return pings != null && pings.isLossy(loop.nanoTime());
     }
 
     private @Nullable PingHistory pingsOf(int hostId) {
@@ -428,6 +426,13 @@ public final class ConnectivityMonitor implements Connectivity {
         }
         if (reporter.publish(note)) {
             wake();
+        }
+    }
+
+    @Override
+    public void repeatNote(int copies) {
+        if (isEnabled()) {
+            reporter.repeatNote(copies, loop.nanoTime());
         }
     }
 

@@ -17,6 +17,7 @@ import carousel.knet.internal.link.PingHistory;
 import carousel.knet.internal.wire.Report;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 
@@ -105,6 +106,14 @@ final class Reporter {
         note = ByteBuffer.allocate(newNote.remaining()).put(newNote.duplicate()).flip();
         senderRepetitions = REPETITIONS;
         return true;
+    }
+
+    /** Sends reports without entries to all capable peers. */
+    void repeatNote(int copies, long now) {
+        List<Host> targets = Arrays.stream(hosts.all()).filter(Host::isCapable).toList();
+        for (int i = 0; i < copies; i++) {
+            send(targets, List.of(), now);
+        }
     }
 
     /** Forgets which reports were sent to a host, because the host has restarted or was removed. */

@@ -35,6 +35,10 @@ public final class PingHistory {
     private int nextRoundTrip;
     private long lastResponseNanos;
     private int timelyResponses;
+
+    /** How often a series of lost pings has ended since the path last answered enough pings in a row. */
+    private int lossRuns;
+
     private boolean isSuspect;
 
     /** Whether a ping was lost or the path was avoided since it last recovered. A pong that is only late is neither. */
@@ -89,6 +93,7 @@ public final class PingHistory {
         } else {
             timelyResponses = lostBefore > 0 ? 1 : Math.min(timelyResponses + 1, RESPONSES_TO_RECOVER);
         }
+        lossRuns = timelyResponses == RESPONSES_TO_RECOVER ? 0 : lossRuns + Math.min(lostBefore, 1);
         return true;
     }
 
@@ -124,9 +129,14 @@ public final class PingHistory {
         return isSuspect;
     }
 
-    /** Returns whether a ping was lost or the path was avoided, and the path has not recovered since. */
-    public boolean hasFailed() {
-        return hasFailed;
+    /** Returns whether a pong was late or lost, and too few timely ones have followed. Older losses do not count. */
+    public boolean isUnsteady() {
+        return (isSuspect || hasFailed) && timelyResponses < RESPONSES_TO_RECOVER;
+    }
+
+    /** Returns whether the path keeps losing pings. A single outage, or pongs that are merely late, are not enough. */
+    public boolean isLossy(long now) {
+        return lossRuns + (isOverdue(now) ? 1 : 0) >= 2;
     }
 
     /** Returns whether the response to a ping is late and no newer ping was answered. */

@@ -1,7 +1,5 @@
 package carousel.totem.internal.failover;
 
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.PeerKind;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.FailoverStatus;
@@ -22,14 +20,16 @@ import java.util.concurrent.TimeUnit;
 public final class Failover {
     private static final int VISITS_TO_SETTLE = 2;
 
-    /** A node that leaves because of packet loss repeats its leave message, so that each member is likely to get it. */
-    private static final int LEAVE_MESSAGES = 16;
+    /** A node that leaves because of packet loss repeats its note, so that each member is likely to get it soon. */
+    private static final int NOTE_COPIES = 32;
 
     private static final int RELAXED_CHECK_FACTOR = 4;
 
     private final RingContext context;
     private final RingStates states;
     private final Peers peers;
+    private final DetectionMode mode;
+    private final MergeRules mergeRules;
     private final FaultLog faults;
     private final FailureDetector detector;
     private final PathQuality quality;
@@ -49,14 +49,16 @@ public final class Failover {
     private int visitsUntilSettled;
 
     private boolean isTokenLate;
+    private boolean isMessageMissing;
     private boolean isMessageStuck;
 
     /** Set if the quorum service reports the installed ring as not quorate, even if it has a majority of the votes. */
     private boolean isQuorumDenied;
 
-    /** Set from the moment that this node leaves a ring because of its paths, until it is in a ring with others again. */
+    /** Set from the moment that this node leaves a ring because of its paths, until it is in a majority again. */
     private boolean hasLeftForItsPaths;
 
+    private long abandonedRingSequence;
     private long checkedNanos;
 
     /** The start of the current period in which this node has run without a pause. */
@@ -72,6 +74,8 @@ public final class Failover {
         detector = new FailureDetector(context, peers);
         quality = new PathQuality(context, peers);
         quarantine = new Quarantine(context, peers, faults);
+        mode = new DetectionMode(context, peers);
+        mergeRules = new MergeRules(context, peers, mode, quarantine);
         readmission = new Readmission(context, peers);
         outages = new Outages(context, peers);
         departures = new Departures(context, peers, faults, detector, outages, readmission);
@@ -99,49 +103,16 @@ public final class Failover {
         return peers.settings().enabled();
     }
 
+    public DetectionMode mode() {
+        return mode;
+    }
+
+    public MergeRules mergeRules() {
+        return mergeRules;
+    }
+
     public boolean isTokenHeartbeat() {
         return isTokenHeartbeat;
-    }
-
-    /** Returns whether a ring of these nodes evicts members without Corosync's timeouts (protocol rule U-1). */
-    public boolean allowsFastEviction(NodeSet ring) {
-        return mayShortenTimeouts() && areAllCurrent(ring);
-    }
-
-    /** Returns whether the members of the installed ring leave it by themselves when they are cut off (U-3). */
-    public boolean leavesWhenIsolated() {
-        return mayShortenTimeouts()
-                && peers.select(context.members, peers::isLegacy).isEmpty();
-    }
-
-    /** Returns whether this node's settings, its transport and the quorum rule allow fast eviction. */
-    public boolean mayShortenTimeouts() {
-        return isEnabled() && !context.votes.hasTieBreaker() && !peers.links().equals(Connectivity.NONE);
-    }
-
-    private boolean areAllCurrent(NodeSet ring) {
-        for (int i = 0; i < ring.size(); i++) {
-            if (ring.get(i) != context.nodeId && !peers.isCurrent(ring.get(i))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Considers the ring being formed too, because other members may already have installed it. */
-    private boolean isFast() {
-        return allowsFastEviction(context.members) && areAllCurrent(context.newMembers);
-    }
-
-    /** Returns whether a member may be a Carousel node of an earlier release. */
-    public boolean hasOlderMember() {
-        return !peers.select(context.members, id -> !peers.isCurrent(id) && isCarousel(id))
-                .isEmpty();
-    }
-
-    private boolean isCarousel(int nodeId) {
-        PeerKind kind = peers.links().kind(nodeId);
-        return kind == PeerKind.CAROUSEL || kind == PeerKind.OLDER_CAROUSEL;
     }
 
     public boolean isLegacy(int nodeId) {
@@ -163,9 +134,17 @@ public final class Failover {
      */
     public long holdNanos(long rotationNanos) {
         long configured = TimeUnit.MILLISECONDS.toNanos(context.settings.holdMillis());
+        if (isRepairing()) {
+            return Math.min(configured, FailoverTiming.REPAIR_HOLD_NANOS);
+        }
         return isTokenHeartbeat
                 ? Math.min(configured, timing(activity.mustHoldBriefly()).holdNanos(rotationNanos))
                 : configured;
+    }
+
+    /** Returns whether the ring only looks idle, because it retransmits a missing message (protocol rule U-11). */
+    public boolean isRepairing() {
+        return isTokenHeartbeat && isMessageMissing;
     }
 
     /** Records that this node has forwarded a token, or has released the one that it held. */
@@ -184,17 +163,20 @@ public final class Failover {
      * Records a token visit. If a message is still missing despite retransmissions, probes the paths to the peers. A
      * path may pass the token but drop large packets, or drop so many packets that a fragmented message never arrives
      * whole.
+     *
+     * @param visitsWithSameGap for how many visits a member has been missing the same message
      */
-    public void visited(boolean isMessageStuck, long nowNanos) {
+    public void visited(int visitsWithSameGap, long nowNanos) {
+        isMessageMissing = visitsWithSameGap > 0;
+        isMessageStuck = visitsWithSameGap > 2 * context.settings.missCountConst();
         activity.visited(context.ringWindow.highSeq(), nowNanos);
         visitsUntilSettled = Math.max(0, visitsUntilSettled - 1);
         if (isMessageStuck) {
             probePaths();
             scheduleCheck();
-        } else if (states.is(RingState.OPERATIONAL) && !context.waitingForTransition) {
+        } else if (!isMessageMissing && states.is(RingState.OPERATIONAL) && !context.waitingForTransition) {
             quality.reset();
         }
-        this.isMessageStuck = isMessageStuck;
     }
 
     /** Probes the paths to all peers. The link layer limits the rate. */
@@ -222,7 +204,7 @@ public final class Failover {
         if (elapsedNanos > timing().checkNanos() + timing().steadyNanos()) {
             steadySinceNanos = nowNanos; // this node was paused
         }
-        isTokenHeartbeat = hasNoLegacyMember();
+        isTokenHeartbeat = mode.hasNoLegacyMember();
         quality.update(isStalled() || isMessageStuck);
         readReleases();
         updateQuarantine();
@@ -243,11 +225,11 @@ public final class Failover {
 
     /** Passes on the statements of nodes that have discarded this node's promises (protocol rule O-6). */
     private void readReleases() {
-        for (int i = 0; i < context.members.size(); i++) {
-            RingNote note = peers.note(context.members.get(i));
-            if (note.hasDiscardedPromises()) {
+        for (int i = 0; i < context.configuredNodes.size(); i++) {
+            int nodeId = context.configuredNodes.get(i);
+            if (peers.note(nodeId).hasDiscardedPromises()) {
                 // The node can hold promises from the members of its new ring.
-                states.leaseKeeper().released(context.members.get(i), note.ringSequence() - 1);
+                states.leaseKeeper().released(nodeId, peers.note(nodeId).ringSequence() - 1);
             }
         }
     }
@@ -260,18 +242,13 @@ public final class Failover {
         return peers.select(context.members, id -> !peers.isResponsive(id)).isEmpty();
     }
 
-    private boolean hasNoLegacyMember() {
-        return peers.select(context.members, peers::isLegacy).isEmpty()
-                && peers.select(context.newMembers, peers::isLegacy).isEmpty();
-    }
-
     private void updateQuarantine() {
         quarantine.requestedReleases().toList().forEach(readmission::forget);
         // A daemon or an older node would bring a quarantined node back into the ring.
         readmission.update(peers.settings().quarantineMillis() > 0
                 && !isQuorumDenied
                 && peers.isMajority(context.members)
-                && areAllCurrent(context.members));
+                && mode.areAllCurrent(context.members));
         quarantine.update(readmission.requests());
     }
 
@@ -289,18 +266,17 @@ public final class Failover {
         // After this node was paused, wait before declaring peers failed: their responses may still be in the receive
         // queue.
         long steadyNanos = nowNanos - steadySinceNanos;
-        boolean isForming = states.is(RingState.COMMIT) || states.is(RingState.RECOVERY);
-        if ((!isForming && detector.isEvicted())
-                || (leavesWhenIsolated() && steadyNanos >= 2 * timing().checkNanos() && isIsolated(candidates))) {
+        if (detector.isEvicted(states.is(RingState.GATHER) ? context.members : candidates)
+                || (mode.leavesWhenIsolated() && steadyNanos >= 2 * timing().checkNanos() && isIsolated(candidates))) {
             states.withdraw();
             return;
         }
-        if (isFast() && peers.settings().quarantineMillis() > 0 && quality.isAtFault()) {
+        if (mode.isFast() && peers.settings().quarantineMillis() > 0 && quality.isAtFault()) {
             leaveForItsPaths();
             return;
         }
         NodeSet failed = detector.withdrawn(candidates);
-        if (failed.isEmpty() && isFast() && isStalled() && steadyNanos >= timing().steadyNanos()) {
+        if (failed.isEmpty() && mode.isFast() && isStalled() && steadyNanos >= timing().steadyNanos()) {
             failed = detector.failed(candidates);
         }
         if (!failed.isEmpty()) {
@@ -313,16 +289,16 @@ public final class Failover {
         // gives up quorum, just as withdrawing would. It cannot finish if one of its members has withdrawn.
         boolean isAboutToInstall = states.is(RingState.RECOVERY)
                 && candidates.allMatch(id -> id == context.nodeId || (peers.isResponsive(id) && !detector.hasLeft(id)));
-        return !isAboutToInstall && detector.isIsolated();
+        boolean hasLostLease = states.leaseKeeper().lease().hasEnded(context.loop.nanoTime());
+        return !isAboutToInstall && detector.isIsolated(candidates, hasLostLease);
     }
 
     private void leaveForItsPaths() {
         faults.add(context.nodeId, Kind.ISOLATED, "leaves the ring: " + quality.evidence());
         hasLeftForItsPaths = true;
         quality.reset();
-        for (int i = 0; i < LEAVE_MESSAGES; i++) {
-            states.gathering().sendLeave();
-        }
+        abandonedRingSequence = context.ringId.sequence();
+        states.gathering().sendLeave();
         states.withdraw();
     }
 
@@ -333,7 +309,7 @@ public final class Failover {
     private void publish() {
         boolean isLeased = states.leaseKeeper().lease().isRequired();
         RingNote note = new RingNote(
-                isFast() && (isLeased || context.votes.rule() != Rule.MAJORITY),
+                mode.isFast() && (isLeased || context.votes.rule() != Rule.MAJORITY),
                 hasMajority(),
                 quality.isBadNow(),
                 states.leaseKeeper().hasDiscarded(),
@@ -363,12 +339,15 @@ public final class Failover {
         }
         isQuorumDenied = false;
         visitsUntilSettled = context.members.size() > 1 ? VISITS_TO_SETTLE : 0;
-        isTokenHeartbeat = hasNoLegacyMember();
+        isTokenHeartbeat = mode.hasNoLegacyMember();
         readmission.installed();
         departures.record(left, lost, hasLeftForItsPaths);
         hasLeftForItsPaths &= !peers.isMajority(context.members);
         outages.clear();
         publish();
+        if (hasLeftForItsPaths && !left.isEmpty()) {
+            peers.links().repeatNote(NOTE_COPIES);
+        }
         scheduleCheck();
     }
 
@@ -377,7 +356,7 @@ public final class Failover {
         return admits(nodeId, false);
     }
 
-    /** @param isInvitation whether the node's ring already lists this node as a candidate */
+    /** Applies the rules U-5, U-8 and Q-4. An invitation is a join message that lists this node as a candidate. */
     private boolean admits(int nodeId, boolean isInvitation) {
         if (isSettling() || quarantine.contains(nodeId)) {
             return false;
@@ -406,44 +385,20 @@ public final class Failover {
 
     /** Returns whether a join message may be processed (protocol rules U-5, U-6, U-8, Q-4). */
     public boolean admitsJoin(int sender, boolean isCandidate, NodeSet proc, NodeSet failed) {
-        boolean isInvitation = proc.contains(context.nodeId) && !failed.contains(context.nodeId);
-        return isCandidate || (!isBusyEvicting(proc, failed) && admits(sender, isInvitation));
+        // The ring that this node has left lists it only because it has not noticed that yet.
+        boolean isInvitation = proc.contains(context.nodeId)
+                && !failed.contains(context.nodeId)
+                && !(hasLeftForItsPaths
+                        && Long.compareUnsigned(peers.note(sender).ringSequence(), abandonedRingSequence) <= 0);
+        return isCandidate || (!mergeRules.isBusyEvicting(proc, failed) && admits(sender, isInvitation));
     }
 
     /**
-     * Returns whether a join message comes from another ring that is evicting members and does not list this node yet.
-     * Responding would make the evicted members candidates again, and both rings would wait for them (protocol rule
-     * U-6).
+     * Returns whether a candidate that has not agreed in time is a member that has been silent for less than the
+     * eviction time. It has then only been overloaded, and gets another round (protocol rule U-10).
      */
-    private boolean isBusyEvicting(NodeSet proc, NodeSet failed) {
-        return isEnabled() && !failed.isEmpty() && !proc.contains(context.nodeId) && !peers.isMajority(context.members);
-    }
-
-    /**
-     * Returns the candidates plus the reachable quarantined nodes, if the candidates need those nodes to reach a
-     * majority. Otherwise returns an empty set (protocol rule Q-5).
-     */
-    public NodeSet neededFor(NodeSet candidates) {
-        if (!isEnabled() || !peers.isMajority(context.members) || peers.isMajority(candidates)) {
-            return new NodeSet();
-        }
-        NodeSet invited = peers.select(id -> quarantine.contains(id) && peers.isReachable(id));
-        invited.addAll(candidates);
-        return peers.isMajority(invited) ? invited : new NodeSet();
-    }
-
-    /**
-     * Returns the nodes that this node should mark as failed because a join message from outside its ring lists them as
-     * failed. Only a node in a minority does this, and only if the message proposes a majority ring that includes it.
-     * It then need not wait for the failed nodes to time out (protocol rule U-6).
-     */
-    public NodeSet failuresToAdopt(NodeSet proc, NodeSet failed) {
-        boolean isTrusted = isEnabled()
-                && !failed.isEmpty()
-                && proc.contains(context.nodeId)
-                && !peers.isMajority(context.members)
-                && peers.isMajorityWithSelf(peers.select(proc, id -> !failed.contains(id)));
-        return peers.select(failed, id -> isTrusted && !context.members.contains(id));
+    public boolean isOnlyLate(int nodeId) {
+        return isEnabled() && context.members.contains(nodeId) && detector.isWithinEvictionTime(nodeId);
     }
 
     /** Records whether the quorum service counts enough votes in the installed ring. */
@@ -460,16 +415,16 @@ public final class Failover {
 
     public FailoverStatus status() {
         NodeSet older = new NodeSet();
-        if (mayShortenTimeouts()) {
+        if (mode.mayShortenTimeouts()) {
             older.addAll(peers.select(context.members, id -> !peers.isCurrent(id)));
             older.addAll(peers.select(context.newMembers, id -> !peers.isCurrent(id)));
         }
         Mode adaptiveMode = older.isEmpty() ? Mode.FAST : Mode.MIXED;
-        Mode mode = mayShortenTimeouts() ? adaptiveMode : Mode.COROSYNC;
+        Mode reported = mode.mayShortenTimeouts() ? adaptiveMode : Mode.COROSYNC;
         long corosyncMillis = context.settings.tokenMillis() + context.settings.consensusMillis();
         return new FailoverStatus(
-                mode,
-                mode == Mode.FAST ? Math.min(peers.settings().evictionMillis(), corosyncMillis) : corosyncMillis,
+                reported,
+                reported == Mode.FAST ? Math.min(peers.settings().evictionMillis(), corosyncMillis) : corosyncMillis,
                 older.toList(),
                 quarantine.list(),
                 faults.recent(),

@@ -15,6 +15,12 @@ import java.util.concurrent.TimeUnit;
 public record FailoverTiming(long tokenNanos, long evictionNanos, boolean isActive) {
     private static final long MILLISECOND = 1_000_000;
 
+    /**
+     * How long the token is held while a message is missing. Without any hold, the ring could reach {@code
+     * fail_recv_const} before the link layer has adapted to a path that drops large packets.
+     */
+    static final long REPAIR_HOLD_NANOS = 14 * MILLISECOND;
+
     /** The share of a promise that its holder counts. Each of two clocks may be 1 % off, in opposite directions. */
     private static final long COUNTED_PERCENT = 98;
 

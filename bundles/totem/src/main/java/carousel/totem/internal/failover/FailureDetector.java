@@ -90,6 +90,12 @@ final class FailureDetector {
                 && links.reportedUnansweredNanos(observer, nodeId) >= nanos;
     }
 
+    boolean isWithinEvictionTime(int nodeId) {
+        return !peers.links().equals(Connectivity.NONE)
+                && !hasLeft(nodeId)
+                && peers.links().unansweredNanos(nodeId) < evictionNanos(nodeId);
+    }
+
     /** Returns the silence at which a peer is evicted. It is longer if the peer has a longer eviction time. */
     private long evictionNanos(int nodeId) {
         long theirs = TimeUnit.MILLISECONDS.toNanos(peers.note(nodeId).evictionMillis());
@@ -97,16 +103,27 @@ final class FailureDetector {
                 + Math.max(0, theirs - peers.timing().evictionNanos());
     }
 
-    /** Returns whether a majority has been silent for so long that it may evict this node (protocol rule U-3). */
-    boolean isIsolated() {
-        return peers.isMajority(
-                peers.select(context.members, id -> peers.links().unansweredNanos(id) >= evictionNanos(id)));
+    /**
+     * Returns whether the silent members may form a majority ring without this node (protocol rule U-3). Members whose
+     * reports still arrive do not count: they may only be overloaded, and would report an eviction themselves.
+     */
+    boolean isIsolated(NodeSet candidates, boolean hasLostLease) {
+        Connectivity links = peers.links();
+        NodeSet silent = peers.select(
+                context.members,
+                id -> Math.min(links.unansweredNanos(id), links.noteAgeNanos(id)) >= evictionNanos(id));
+        // Silent members that are no majority can still make one with nodes outside this ring.
+        return peers.isMajority(silent)
+                || (hasLostLease
+                        && !silent.isEmpty()
+                        && silent.containsAll(peers.select(context.members, id -> !peers.isResponsive(id)))
+                        && peers.isMajority(context.members)
+                        && !peers.isMajorityWithSelf(peers.select(candidates, peers::isResponsive)));
     }
 
-    /** Returns whether a member reports that it has formed a majority ring without this node (protocol rule U-4). */
-    boolean isEvicted() {
-        return !peers.select(
-                        context.members, id -> hasLeft(id) && peers.note(id).hasMajority())
+    /** Returns whether one of these nodes has formed a majority ring without this node (protocol rule U-4). */
+    boolean isEvicted(NodeSet ring) {
+        return !peers.select(ring, id -> hasLeft(id) && peers.note(id).hasMajority())
                 .isEmpty();
     }
 

@@ -52,13 +52,14 @@ final class PathQuality {
         return (peers.links().isSuspect(nodeId) || peers.isSlow(nodeId)) && !peers.hadPlannedOutage(nodeId);
     }
 
-    /** Returns whether two other members cannot reach each other, which would block delivery by itself. */
+    /** Returns whether another member is silent for a third one too, which would block delivery by itself. */
     private boolean isAnotherMemberSilent() {
         Connectivity links = peers.links();
         long limitNanos = peers.timing().responsiveNanos();
         NodeSet others = peers.select(context.members, id -> true);
-        return !others.allMatch(observer -> others.allMatch(id -> links.reportAgeNanos(observer, id) >= limitNanos
-                || links.reportedUnansweredNanos(observer, id) < limitNanos));
+        return !others.allMatch(id -> peers.isResponsive(id)
+                || others.allMatch(observer -> links.reportAgeNanos(observer, id) >= limitNanos
+                        || links.reportedUnansweredNanos(observer, id) < limitNanos));
     }
 
     /** Returns whether the paths to a majority are late, lossy or slow. */

@@ -49,13 +49,29 @@ final class Quarantine {
             }
         });
         for (int i = 0; i < reachable.size(); i++) {
-            QuarantinedNode self = peers.note(reachable.get(i)).ownQuarantine(reachable.get(i));
-            if (self != null) {
-                current.put(self.nodeId(), self);
+            if (!peers.isCurrent(reachable.get(i))) {
+                addDecisionsOfOlderNode(reachable.get(i), current);
             }
         }
         logChanges(current);
         quarantined = current;
+    }
+
+    /**
+     * Adds what a node of release 0.3.0 has decided alone: its own quarantine, and that of daemons. It ignores such a
+     * daemon, so admitting the daemon here would only cause one failed merge after another.
+     */
+    private void addDecisionsOfOlderNode(int nodeId, Map<Integer, QuarantinedNode> current) {
+        RingNote note = peers.note(nodeId);
+        QuarantinedNode self = note.ownQuarantine(nodeId);
+        if (self != null) {
+            current.put(nodeId, self);
+        }
+        for (QuarantinedNode daemon : note.requests()) {
+            if (note.hasMajority() && !context.members.contains(daemon.nodeId())) {
+                current.put(daemon.nodeId(), daemon);
+            }
+        }
     }
 
     private void count(

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class Readmission {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    private static final class Record {
-        /** The node's process at the time of the separation. Its restart ends the record. */
+    private static final class History {
+        /** The node's process at the time of the separation. Its restart ends the history. */
         long processId;
 
         boolean isSeparated;
@@ -40,7 +40,7 @@ final class Readmission {
 
     private final RingContext context;
     private final Peers peers;
-    private final Map<Integer, Record> records = new TreeMap<>();
+    private final Map<Integer, History> histories = new TreeMap<>();
 
     Readmission(RingContext context, Peers peers) {
         this.context = context;
@@ -56,30 +56,30 @@ final class Readmission {
     void separated(int nodeId, boolean stayedQuorate, boolean isEvicted) {
         long nowNanos = context.loop.nanoTime();
         long processId = peers.note(nodeId).processId();
-        Record record = records.get(nodeId);
-        if (record == null || record.processId != processId) {
-            record = new Record();
-            record.processId = processId;
-            records.put(nodeId, record);
+        History history = histories.get(nodeId);
+        if (history == null || history.processId != processId) {
+            history = new History();
+            history.processId = processId;
+            histories.put(nodeId, history);
         }
-        record.isSeparated = true;
-        record.isJudged = stayedQuorate;
-        record.unreachableNanos = nowNanos;
-        record.reachableNanos = nowNanos;
-        record.unhealthyNanos = nowNanos;
+        history.isSeparated = true;
+        history.isJudged = stayedQuorate;
+        history.unreachableNanos = nowNanos;
+        history.reachableNanos = nowNanos;
+        history.unhealthyNanos = nowNanos;
         if (stayedQuorate && isEvicted) {
-            if (record.wasEvicted
-                    && nowNanos - record.evictedNanos < peers.timing().memoryNanos()) {
-                record.reason = Reason.FLAPPING;
+            if (history.wasEvicted
+                    && nowNanos - history.evictedNanos < peers.timing().memoryNanos()) {
+                history.reason = Reason.FLAPPING;
             }
-            record.wasEvicted = true;
-            record.evictedNanos = nowNanos;
+            history.wasEvicted = true;
+            history.evictedNanos = nowNanos;
         }
     }
 
     /** Ends the separation from the members of the ring that was just installed. */
     void installed() {
-        for (Map.Entry<Integer, Record> entry : records.entrySet()) {
+        for (Map.Entry<Integer, History> entry : histories.entrySet()) {
             if (context.members.contains(entry.getKey())) {
                 entry.getValue().isSeparated = false;
                 entry.getValue().reason = null;
@@ -93,50 +93,51 @@ final class Readmission {
      * @param mayQuarantine whether this node's ring is quorate and can keep a node out
      */
     void update(boolean mayQuarantine) {
-        records.entrySet().removeIf(entry -> hasRestarted(entry.getKey(), entry.getValue()));
-        records.forEach((nodeId, record) -> {
-            if (record.isSeparated) {
-                record.isJudged &= mayQuarantine;
-                update(nodeId, record);
+        histories.entrySet().removeIf(entry -> hasRestarted(entry.getKey(), entry.getValue()));
+        histories.forEach((nodeId, history) -> {
+            if (history.isSeparated) {
+                history.isJudged &= mayQuarantine;
+                update(nodeId, history);
             }
         });
     }
 
-    private boolean hasRestarted(int nodeId, Record record) {
-        return peers.isReachable(nodeId) && peers.note(nodeId).processId() != record.processId;
+    private boolean hasRestarted(int nodeId, History history) {
+        return peers.isReachable(nodeId) && peers.note(nodeId).processId() != history.processId;
     }
 
-    private void update(int nodeId, Record record) {
+    private void update(int nodeId, History history) {
         long nowNanos = context.loop.nanoTime();
         if (peers.isReachable(nodeId)) {
-            record.reachableNanos = nowNanos;
+            history.reachableNanos = nowNanos;
         } else {
-            record.unreachableNanos = nowNanos;
+            history.unreachableNanos = nowNanos;
         }
         if (!peers.isHealthy(nodeId)) {
-            record.unhealthyNanos = nowNanos;
+            history.unhealthyNanos = nowNanos;
         }
-        boolean isDown = nowNanos - record.reachableNanos > peers.timing().memoryNanos();
-        if (!record.isJudged || isDown) {
-            record.reason = null;
-        } else if (record.reason != null && remainingNanos(record) <= 0) {
-            record.reason = null;
-            record.isJudged = false;
-            record.evictedNanos = nowNanos; // the time in quarantine does not count as time without a failure
-        } else if (record.reason == null
-                && (peers.note(nodeId).hasLeftForItsPaths() || (peers.isSlow(nodeId) && hasRespondedForLong(record)))) {
-            record.reason = Reason.SLOW;
+        boolean isDown = nowNanos - history.reachableNanos > peers.timing().memoryNanos();
+        if (!history.isJudged || isDown) {
+            history.reason = null;
+        } else if (history.reason != null && remainingNanos(history) <= 0) {
+            history.reason = null;
+            history.isJudged = false;
+            history.evictedNanos = nowNanos; // the time in quarantine does not count as time without a failure
+        } else if (history.reason == null
+                && (peers.note(nodeId).hasLeftForItsPaths()
+                        || (peers.isSlow(nodeId) && hasRespondedForLong(history)))) {
+            history.reason = Reason.SLOW;
         }
     }
 
-    private long remainingNanos(Record record) {
-        return record.unhealthyNanos
+    private long remainingNanos(History history) {
+        return history.unhealthyNanos
                 + TimeUnit.MILLISECONDS.toNanos(peers.settings().quarantineMillis())
                 - context.loop.nanoTime();
     }
 
-    private boolean hasRespondedForLong(Record record) {
-        return context.loop.nanoTime() - record.unreachableNanos
+    private boolean hasRespondedForLong(History history) {
+        return context.loop.nanoTime() - history.unreachableNanos
                 >= 2 * peers.timing().evictionNanos();
     }
 
@@ -146,25 +147,33 @@ final class Readmission {
      * decision to the quarantine.
      */
     boolean admits(int nodeId) {
-        Record record = records.get(nodeId);
-        if (record == null || !record.isSeparated || peers.isLegacy(nodeId) || peers.isHealthy(nodeId)) {
+        // Under heavy loss, a path looks healthy now and then.
+        boolean isUnsteady = peers.note(nodeId).hasLeftForItsPaths()
+                ? peers.links().isSuspect(nodeId)
+                : peers.links().isLossy(nodeId);
+        if (peers.isLegacy(nodeId) || (peers.isHealthy(nodeId) && !isUnsteady)) {
             return true;
         }
+        History history = histories.get(nodeId);
+        if (history == null || !history.isSeparated) {
+            separated(nodeId, false, false);
+            return false;
+        }
         return peers.isReachable(nodeId)
-                && context.loop.nanoTime() - record.unreachableNanos
+                && context.loop.nanoTime() - history.unreachableNanos
                         >= 3 * peers.timing().evictionNanos();
     }
 
     /** Returns whether a separated node responds and waits for a decision, so that its path must be probed. */
     boolean needsProbes() {
-        return records.entrySet().stream()
+        return histories.entrySet().stream()
                 .anyMatch(entry -> entry.getValue().reason != null && peers.isReachable(entry.getKey()));
     }
 
     /** Returns this node's requests for a quarantine, as many as fit into a {@link RingNote}. */
     List<QuarantinedNode> requests() {
         List<QuarantinedNode> requests = new ArrayList<>();
-        for (Map.Entry<Integer, Record> entry : records.entrySet()) {
+        for (Map.Entry<Integer, History> entry : histories.entrySet()) {
             Reason reason = entry.getValue().reason;
             if (reason != null && requests.size() < RingNote.MAX_REQUESTS) {
                 long seconds =
@@ -177,10 +186,10 @@ final class Readmission {
 
     /** Forgets a node's failures, at an administrator's request. */
     void forget(int nodeId) {
-        records.remove(nodeId);
+        histories.remove(nodeId);
     }
 
     void clear() {
-        records.clear();
+        histories.clear();
     }
 }

@@ -2,6 +2,7 @@ package carousel.totem.internal.lease;
 
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.HeartbeatUser;
+import carousel.api.loop.LoopTimer;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
@@ -26,6 +27,9 @@ public final class LeaseKeeper implements HeartbeatUser {
     private final GivenPromises given;
     private final HeldPromises held;
 
+    private final LoopTimer earlyRenewal;
+    private long renewedEarlyNanos;
+
     private Lease lease = Lease.NOT_REQUIRED;
 
     /** Whether the current ring uses the lease (protocol rule O-8). */
@@ -48,6 +52,8 @@ public final class LeaseKeeper implements HeartbeatUser {
         this.states = states;
         given = new GivenPromises(context);
         held = new HeldPromises(context);
+        earlyRenewal = context.newTimer(this::renew);
+        renewedEarlyNanos = given.startNanos();
     }
 
     /** Returns the lease as it was last reported to the listener. */
@@ -151,7 +157,21 @@ public final class LeaseKeeper implements HeartbeatUser {
         // A peer's silence shortens the promise, so that a node which can send but not receive cannot prolong it.
         long longestNanos = timing().promiseNanos();
         boolean isWelcome = context.running && states.gathering().isCandidate(hostId);
+        renewAfterPongs();
         given.write(hostId, isWelcome ? longestNanos - links().unansweredNanos(hostId) : 0, longestNanos, pong, at);
+    }
+
+    /**
+     * Renews an overdue lease just after the queued pings have been answered. A node that resumes from a pause gets only
+     * short promises until its peers have those pongs, and it may be paused again before its next heartbeat.
+     */
+    private void renewAfterPongs() {
+        long nowNanos = context.loop.nanoTime();
+        boolean isOverdue = lease.endNanos() - nowNanos < timing().evictionNanos();
+        if (context.running && isRequired && isOverdue && nowNanos - renewedEarlyNanos >= HEARTBEAT_NANOS) {
+            renewedEarlyNanos = nowNanos;
+            context.start(earlyRenewal, 1);
+        }
     }
 
     @Override
@@ -200,7 +220,7 @@ public final class LeaseKeeper implements HeartbeatUser {
         long deviceMillis = context.votes.deviceWaitMillis();
         FailoverTiming timing = timing();
         // Older nodes form a ring of their own after the eviction time too, although their peers wait longer.
-        long pauseMillis = states.failover().leavesWhenIsolated()
+        long pauseMillis = states.failover().mode().leavesWhenIsolated()
                 ? Math.min(toMillis(timing.evictionNanos()), tokenMillis)
                 : tokenMillis;
         long detectionMillis = publishedFast
@@ -226,7 +246,7 @@ public final class LeaseKeeper implements HeartbeatUser {
     }
 
     private boolean isEnabled() {
-        return isMajorityRule() && states.failover().mayShortenTimeouts();
+        return isMajorityRule() && states.failover().mode().mayShortenTimeouts();
     }
 
     private boolean isWanted() {
@@ -234,7 +254,7 @@ public final class LeaseKeeper implements HeartbeatUser {
     }
 
     private boolean isFast() {
-        return states.failover().allowsFastEviction(context.members);
+        return states.failover().mode().allowsFastEviction(context.members);
     }
 
     private boolean isMajorityRule() {

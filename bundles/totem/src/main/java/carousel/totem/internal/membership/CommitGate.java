@@ -60,7 +60,7 @@ public final class CommitGate {
                 || (context.votes.rule() == Rule.MAJORITY && context.votes.isMajority(ring));
         if (!mayBeQuorate
                 || states.leaseKeeper().lease().isRequired()
-                || !(hasExclusion || states.failover().hasOlderMember())) {
+                || !(hasExclusion || states.failover().mode().hasOlderMember())) {
             return 0;
         }
         for (int i = 0; i < context.members.size(); i++) {

@@ -39,6 +39,14 @@ public final class Commitment {
         return token;
     }
 
+    /**
+     * Makes this node's next ring newer than one that the other members may be proposing now. They can then see from its
+     * sequence number that this node has left them (protocol rule U-3).
+     */
+    public void skipSequence() {
+        context.recordRingSequence(context.ringSequenceMax + RING_SEQUENCE_STEP);
+    }
+
     /** Handles a commit token according to the ring state and its rotation (protocol rules K-4, K-6, K-8). */
     public void received(ByteBuffer token, int at) {
         switch (states.current()) {

@@ -26,6 +26,9 @@ public final class Gathering {
      */
     private static final int CANDIDATES_PER_JOIN_INTERVAL = 6;
 
+    /** How many further rounds a member gets to agree while it still answers probes (protocol rule U-10). */
+    private static final int EXTRA_ROUNDS = 2;
+
     private final RingContext context;
     private final RingStates states;
     private final TokenTimers tokenTimers;
@@ -65,7 +68,7 @@ public final class Gathering {
     public void begin() {
         states.gate().reset();
         proc.add(context.nodeId);
-        proc.addAll(states.failover().neededFor(candidates()));
+        proc.addAll(states.failover().mergeRules().neededFor(candidates()));
         consensus.setTo(context.nodeId);
         sendJoin();
         context.start(joinTimer, joinMillis());
@@ -303,8 +306,10 @@ public final class Gathering {
             failed.add(sender);
         } else if (context.members.contains(sender)) {
             failed.addAll(theirFailed);
+        } else if (states.failover().mergeRules().dropsAccuser(candidates(), theirFailed)) {
+            failed.add(sender);
         } else {
-            failed.addAll(states.failover().failuresToAdopt(theirProc, theirFailed));
+            failed.addAll(states.failover().mergeRules().failuresToAdopt(theirProc, theirFailed));
         }
         if (!states.is(RingState.GATHER) || proc.size() + failed.size() > known) {
             states.gather(GatherReason.MERGE_DURING_JOIN);
@@ -345,7 +350,11 @@ public final class Gathering {
     /** Marks every candidate that has not agreed as failed and starts a new round (protocol rule G-6). */
     private void failUnresponsiveCandidates() {
         context.statistics.count(RingCounter.CONSENSUS_TIMEOUTS);
-        for (int i = 0; i < proc.size(); i++) {
+        boolean grantsAnotherRound = context.statistics.continuousGather <= EXTRA_ROUNDS
+                && candidates()
+                        .allMatch(id ->
+                                consensus.contains(id) || states.failover().isOnlyLate(id));
+        for (int i = 0; i < proc.size() && !grantsAnotherRound; i++) {
             if (!consensus.contains(proc.get(i))) {
                 failed.add(proc.get(i));
             }
@@ -407,7 +416,7 @@ public final class Gathering {
         // Name the quarantined nodes that the others need for quorum (protocol rule Q-5).
         NodeSet survivors = new NodeSet();
         survivors.setToDifference(remaining, failed);
-        remaining.addAll(states.failover().neededFor(survivors));
+        remaining.addAll(states.failover().mergeRules().neededFor(survivors));
         NodeSet others = new NodeSet();
         others.setToDifference(failed, self);
         int length = Join.length(remaining.size(), others.size() + 1);

@@ -190,7 +190,7 @@ public final class TokenPassing {
         boolean isAruUnchanged = OrfToken.aru(token, 0) == previousAru && OrfToken.aruAddr(token, 0) != 0;
         aruCount = isAruUnchanged ? aruCount + 1 : 0;
         states.gate().visited(nowNanos);
-        states.failover().visited(aruCount > 2 * context.settings.missCountConst(), nowNanos);
+        states.failover().visited(aruCount, nowNanos);
         if (hasFailedToReceive(token)) { // this node must leave the ring (protocol rule T-12)
             RingContext.LOG.error("FAILED TO RECEIVE");
             states.gathering().reportFailedToReceive();

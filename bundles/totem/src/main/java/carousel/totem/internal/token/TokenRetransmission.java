@@ -49,7 +49,7 @@ final class TokenRetransmission {
 
     /** Starts the timer after a regular token was forwarded or is being held. */
     void tokenSent(long nowNanos, boolean isHeld) {
-        start(nowNanos, failover.isEnabled(), isHeld);
+        start(nowNanos, failover.isEnabled(), isHeld && !failover.isRepairing());
         isMeasuring = !isHeld;
     }
 

@@ -1,27 +1,23 @@
 package carousel.totem.internal.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.Votes.Rule;
 import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.NodeFault;
-import carousel.api.totem.QuarantinedNode;
-import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.Totem;
 import carousel.api.totem.TotemSettings;
+import carousel.api.totem.Votes.Rule;
 import carousel.totem.internal.wire.Join;
 import carousel.totem.internal.wire.MergeDetect;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -167,7 +167,12 @@ class LeaseTest {
         "TWO_NODE, NONE, 3000, 0, 3864, 8030"
     })
     void publishesTheTimesOfEachQuorumRule(
-            Rule rule, Guarantee guarantee, long pauseMillis, long leaseMillis, long failoverMillis, long overlapMillis) {
+            Rule rule,
+            Guarantee guarantee,
+            long pauseMillis,
+            long leaseMillis,
+            long failoverMillis,
+            long overlapMillis) {
         TestCluster cluster = quorate(3);
 
         cluster.setRule(rule);

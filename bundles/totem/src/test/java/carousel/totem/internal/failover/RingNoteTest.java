@@ -3,12 +3,12 @@ package carousel.totem.internal.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
-import carousel.api.totem.QuarantinedNode;
 import carousel.api.knet.Connectivity;
+import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RingNoteTest {

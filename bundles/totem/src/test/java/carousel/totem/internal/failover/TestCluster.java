@@ -1,21 +1,22 @@
 package carousel.totem.internal.failover;
 
+import static java.util.Objects.requireNonNull;
+
+import carousel.api.knet.Connectivity;
 import carousel.api.knet.HeartbeatUser;
 import carousel.api.knet.PeerKind;
-import carousel.api.totem.Lease;
-import carousel.api.totem.Votes;
-import carousel.api.totem.RingId;
-import java.util.stream.Collectors;
-import carousel.api.knet.Connectivity;
 import carousel.api.knet.Route;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.FailoverSettings;
+import carousel.api.totem.Lease;
 import carousel.api.totem.MessageGroup;
+import carousel.api.totem.RingId;
 import carousel.api.totem.RingStore;
 import carousel.api.totem.Totem;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
+import carousel.api.totem.Votes;
 import carousel.itest.doubles.ManualLoop;
 import carousel.totem.internal.TotemComponent;
 import java.nio.ByteBuffer;
@@ -26,7 +27,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Ring members in manual time, on a network whose link layer knows every fault exactly. The token timeout is 3 s. */
 final class TestCluster {
@@ -39,7 +42,8 @@ final class TestCluster {
     /** Forms a ring of the nodes 1 to {@code size}, of which the given ones behave like Corosync daemons. */
     TestCluster(int size, Integer... daemons) {
         IntStream.rangeClosed(1, size)
-                .forEach(id -> members.add(new Member(id, 3000 + 650L * (size - 2), !Set.of(daemons).contains(id))));
+                .forEach(id -> members.add(new Member(
+                        id, 3000 + 650L * (size - 2), !Set.of(daemons).contains(id))));
         members.forEach(Member::start);
         runMillis(5000);
     }
@@ -140,7 +144,7 @@ final class TestCluster {
         private final int id;
         private final boolean isCapable;
         private final ManualLoop loop = new ManualLoop();
-        private HeartbeatUser user;
+        private @Nullable HeartbeatUser user;
         private long storedSequence;
         private long resumedAtMillis = -1;
         private long plannedOutageAtMillis = -1;
@@ -197,7 +201,7 @@ final class TestCluster {
                 }
             }
             if (isCapable && nowMillis % TimeUnit.NANOSECONDS.toMillis(HeartbeatUser.HEARTBEAT_NANOS) == 0) {
-                user.heartbeat();
+                requireNonNull(user).heartbeat();
             }
             List<Runnable> arrived = List.copyOf(inbox);
             inbox.clear();
@@ -262,9 +266,9 @@ final class TestCluster {
             }
             peer.inbox.add(() -> {
                 ByteBuffer pong = ByteBuffer.allocate(HeartbeatUser.DATA_BYTES);
-                peer.user.writePong(id, pong, 0);
+                requireNonNull(peer.user).writePong(id, pong, 0);
                 if (peer.reaches(this)) {
-                    inbox.add(() -> user.readPong(hostId, pingNanos, pong, 0));
+                    inbox.add(() -> requireNonNull(user).readPong(hostId, pingNanos, pong, 0));
                 }
             });
         }

@@ -1,0 +1,69 @@
+package carousel.totem.internal.failover;
+
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+
+/** Keeps a merge of rings from stalling the majority or costing it its quorum (protocol rules U-6, Q-5). */
+public final class MergeRules {
+    private final RingContext context;
+    private final Peers peers;
+    private final DetectionMode mode;
+    private final Quarantine quarantine;
+
+    MergeRules(RingContext context, Peers peers, DetectionMode mode, Quarantine quarantine) {
+        this.context = context;
+        this.peers = peers;
+        this.mode = mode;
+        this.quarantine = quarantine;
+    }
+
+    /**
+     * Returns whether a join message comes from another ring that is evicting members and does not list this node yet.
+     * Responding would make the evicted members candidates again, and both rings would wait for them (protocol rule
+     * U-6).
+     */
+    boolean isBusyEvicting(NodeSet proc, NodeSet failed) {
+        return peers.settings().enabled()
+                && !failed.isEmpty()
+                && !proc.contains(context.nodeId)
+                && !peers.isMajority(context.members);
+    }
+
+    /**
+     * Returns the nodes that this node should mark as failed because a join message from outside its ring lists them as
+     * failed. Only a node in a minority does this, and only if the message proposes a majority ring that includes it.
+     * It then need not wait for the failed nodes to time out (protocol rule U-6).
+     */
+    public NodeSet failuresToAdopt(NodeSet proc, NodeSet failed) {
+        boolean isTrusted = peers.settings().enabled()
+                && !failed.isEmpty()
+                && proc.contains(context.nodeId)
+                && !peers.isMajority(context.members)
+                && peers.isMajorityWithSelf(peers.select(proc, id -> !failed.contains(id)));
+        return peers.select(failed, id -> isTrusted && !context.members.contains(id));
+    }
+
+    /**
+     * Returns whether a majority forms its ring without a non-member that accuses another candidate. The two could
+     * never agree, so the majority would stall until its consensus timeout (protocol rule U-6).
+     */
+    public boolean dropsAccuser(NodeSet candidates, NodeSet accused) {
+        return mode.isFast()
+                && !peers.select(accused, candidates::contains).isEmpty()
+                && peers.isMajorityWithSelf(
+                        peers.select(context.members, id -> candidates.contains(id) && peers.isResponsive(id)));
+    }
+
+    /**
+     * Returns the candidates plus the reachable quarantined nodes, if the candidates need those nodes to reach a
+     * majority. Otherwise returns an empty set (protocol rule Q-5).
+     */
+    public NodeSet neededFor(NodeSet candidates) {
+        if (!peers.settings().enabled() || !peers.isMajority(context.members) || peers.isMajority(candidates)) {
+            return new NodeSet();
+        }
+        NodeSet invited = peers.select(id -> quarantine.contains(id) && peers.isReachable(id));
+        invited.addAll(candidates);
+        return peers.isMajority(invited) ? invited : new NodeSet();
+    }
+}
