@@ -219,7 +219,7 @@ public final class SimulatedNode implements TotemListener {
         }
     }
 
-    /** Knet says that another node's process has ended. */
+    /** Makes the ring exclude another node. */
     public void reportGone(int node) {
         loop.execute(() -> {
             Totem member = totem;

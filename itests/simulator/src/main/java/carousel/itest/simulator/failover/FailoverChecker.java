@@ -2,6 +2,7 @@ package carousel.itest.simulator.failover;
 
 import carousel.api.quorum.QuorumState;
 import carousel.api.totem.ConfigurationChange;
+import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.TotemSettings;
@@ -94,7 +95,7 @@ public final class FailoverChecker implements RunObserver {
 
     /** Checks W-1, and W-7 for the membership. */
     private void checkBlame(SimulatedNode node, String event, ConfigurationChange ring) {
-        if (history.canAffectHealthyNodes()) {
+        if (history.canAffectHealthyNodes() || hasOlderNodeTimedOut()) {
             return;
         }
         if (history.blameless().contains(node)) {
@@ -108,6 +109,14 @@ public final class FailoverChecker implements RunObserver {
                     "W-7: node %d %s ring %s of %s, but none of its interruptions reached the token timeout",
                     node.id(), event, ring.ring(), ring.members());
         }
+    }
+
+    /** Release 0.3.0 removes a member at its first consensus timeout, even if several short pauses explain it. */
+    private boolean hasOlderNodeTimedOut() {
+        return layer.olderNodes().stream()
+                .map(simulation::node)
+                .anyMatch(node -> node.isRunning()
+                        && node.totem().statistics().getOrDefault(RingCounter.CONSENSUS_TIMEOUTS, 0L) > 0);
     }
 
     /** Checks W-3. A node that starts or stops makes even daemons gather before the token timeout. */

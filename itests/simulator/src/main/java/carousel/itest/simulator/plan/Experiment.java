@@ -218,7 +218,8 @@ public final class Experiment {
 
     /** Checks that the ring stays stable under load and while the clocks step (E-24). */
     private void checkStability() {
-        if (plan.linkLayer() != null && !simulation.nodes().stream().allMatch(SimulatedNode::isQuorate)) {
+        if (plan.linkLayer() != null
+                && simulation.nodes().stream().anyMatch(node -> node.isRunning() && !node.isQuorate())) {
             throw new Violation(simulation.describe("W-8: all nodes are in one ring, but not all are quorate"));
         }
         simulation.checker.stable(true);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** G-8: what is known of a member's end need not be found out by waiting. */
+/** G-8: a member that is excluded need not be found out by waiting. */
 class GoneMemberTest extends Scenario {
     /** A ring among neighbours takes some milliseconds, far from any time-out. */
     private static final long IMMEDIATE_MILLIS = 100;
