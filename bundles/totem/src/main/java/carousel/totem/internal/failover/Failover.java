@@ -205,7 +205,7 @@ public final class Failover {
             steadySinceNanos = nowNanos; // this node was paused
         }
         isTokenHeartbeat = mode.hasNoLegacyMember();
-        quality.update(isStalled() || isMessageStuck);
+        quality.update(isStalled() || isMessageStuck, states.gathering().expectedMembers());
         readReleases();
         updateQuarantine();
         updateMembership(nowNanos);
@@ -266,7 +266,9 @@ public final class Failover {
         // After this node was paused, wait before declaring peers failed: their responses may still be in the receive
         // queue.
         long steadyNanos = nowNanos - steadySinceNanos;
-        if (detector.isEvicted(states.is(RingState.GATHER) ? context.members : candidates)
+        // These nodes have committed the same ring as this one, or will.
+        NodeSet ring = states.is(RingState.GATHER) ? context.members : candidates;
+        if (detector.isEvicted(ring)
                 || (mode.leavesWhenIsolated() && steadyNanos >= 2 * timing().checkNanos() && isIsolated(candidates))) {
             states.withdraw();
             return;
@@ -275,7 +277,7 @@ public final class Failover {
             leaveForItsPaths();
             return;
         }
-        NodeSet failed = detector.withdrawn(candidates);
+        NodeSet failed = detector.withdrawn(ring, candidates);
         if (failed.isEmpty() && mode.isFast() && isStalled() && steadyNanos >= timing().steadyNanos()) {
             failed = detector.failed(candidates);
         }
@@ -394,11 +396,24 @@ public final class Failover {
     }
 
     /**
-     * Returns whether a candidate that has not agreed in time is a member that has been silent for less than the
-     * eviction time. It has then only been overloaded, and gets another round (protocol rule U-10).
+     * Returns whether a member has formed another ring since, so that its accusations count as those of a non-member
+     * (protocol rule U-7). After an outage, its join message can arrive before its note.
+     */
+    public boolean hasMovedOn(int nodeId, long joinRingSequence) {
+        return mode.isFast()
+                && Long.compareUnsigned(joinRingSequence, context.ringId.sequence()) > 0
+                && (detector.hasLeft(nodeId) || outages.wasSilent(nodeId));
+    }
+
+    /**
+     * Returns whether a candidate that has not agreed in time gets another round, because it may only be overloaded
+     * (protocol rule U-10). With fast eviction, all members together decide whether it has failed.
      */
     public boolean isOnlyLate(int nodeId) {
-        return isEnabled() && context.members.contains(nodeId) && detector.isWithinEvictionTime(nodeId);
+        return isEnabled()
+                && context.members.contains(nodeId)
+                && !detector.hasLeft(nodeId)
+                && (mode.isFast() || detector.isWithinEvictionTime(nodeId));
     }
 
     /** Records whether the quorum service counts enough votes in the installed ring. */

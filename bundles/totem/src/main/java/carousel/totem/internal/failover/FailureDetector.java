@@ -47,8 +47,8 @@ final class FailureDetector {
     NodeSet failed(NodeSet candidates) {
         NodeSet suspects =
                 peers.select(candidates, id -> !peers.isLegacy(id) && !peers.isResponsive(id) && !isNewcomer(id));
-        if (suspects.isEmpty()) {
-            return suspects;
+        if (suspects.isEmpty() || peers.isMajority(peers.select(context.members, suspects::contains))) {
+            return new NodeSet(); // if a majority seems silent, this node is the one to leave
         }
         NodeSet observers = peers.select(context.members, id -> candidates.contains(id) && !suspects.contains(id));
         // A member that still uses Corosync's timers has no lease, and must get their time to give up quorum.
@@ -92,7 +92,6 @@ final class FailureDetector {
 
     boolean isWithinEvictionTime(int nodeId) {
         return !peers.links().equals(Connectivity.NONE)
-                && !hasLeft(nodeId)
                 && peers.links().unansweredNanos(nodeId) < evictionNanos(nodeId);
     }
 
@@ -113,12 +112,13 @@ final class FailureDetector {
                 context.members,
                 id -> Math.min(links.unansweredNanos(id), links.noteAgeNanos(id)) >= evictionNanos(id));
         // Silent members that are no majority can still make one with nodes outside this ring.
+        NodeSet remaining = peers.select(
+                candidates, id -> context.members.contains(id) ? !silent.contains(id) : peers.isResponsive(id));
         return peers.isMajority(silent)
                 || (hasLostLease
                         && !silent.isEmpty()
-                        && silent.containsAll(peers.select(context.members, id -> !peers.isResponsive(id)))
                         && peers.isMajority(context.members)
-                        && !peers.isMajorityWithSelf(peers.select(candidates, peers::isResponsive)));
+                        && !peers.isMajorityWithSelf(remaining));
     }
 
     /** Returns whether one of these nodes has formed a majority ring without this node (protocol rule U-4). */
@@ -131,10 +131,10 @@ final class FailureDetector {
      * Returns the members that have left this ring and will not return soon, because of their paths. Returns an empty
      * set unless the other candidates are a majority (protocol rule U-4).
      */
-    NodeSet withdrawn(NodeSet candidates) {
+    NodeSet withdrawn(NodeSet ring, NodeSet candidates) {
         NodeSet withdrawn = peers.select(
                 candidates,
-                id -> context.members.contains(id)
+                id -> ring.contains(id)
                         && hasLeft(id)
                         && !peers.note(id).hasMajority()
                         && (peers.note(id).hasLeftForItsPaths() || !peers.isHealthy(id)));

@@ -12,11 +12,18 @@ final class PathQuality {
     private final RingContext context;
     private final Peers peers;
 
+    /** The members, or the candidates while a ring forms. */
+    private final NodeSet ring = new NodeSet();
+
     /** Whether the ring has stalled or missed a message since it last delivered normally. */
     private boolean isBlocked;
 
     private boolean isBlamed;
     private long blamedSinceNanos;
+
+    /** Since when no other member's silence has explained the blocked delivery. */
+    private long onlyCauseSinceNanos;
+
     private boolean isBadNow;
 
     PathQuality(RingContext context, Peers peers) {
@@ -34,17 +41,21 @@ final class PathQuality {
      * Samples the paths.
      *
      * @param isBlockedNow whether the ring is stalled or misses a message
+     * @param candidates the nodes that the ring still waits for
      */
-    void update(boolean isBlockedNow) {
+    void update(boolean isBlockedNow, NodeSet candidates) {
+        ring.setTo(candidates);
         isBlocked |= isBlockedNow;
-        isBadNow = peers.isMajority(peers.select(context.members, this::isBad));
+        isBadNow = peers.isMajority(peers.select(ring, this::isBad));
         boolean wasBlamed = isBlamed;
         isBlamed = isBlocked
                 && isBadNow
-                && peers.links().sinceOwnPauseNanos() >= peers.timing().responsiveNanos()
-                && !isAnotherMemberSilent();
+                && peers.links().sinceOwnPauseNanos() >= peers.timing().responsiveNanos();
         if (!wasBlamed) {
             blamedSinceNanos = context.loop.nanoTime();
+        }
+        if (!wasBlamed || (isBlamed && isAnotherMemberSilent())) {
+            onlyCauseSinceNanos = context.loop.nanoTime();
         }
     }
 
@@ -56,7 +67,7 @@ final class PathQuality {
     private boolean isAnotherMemberSilent() {
         Connectivity links = peers.links();
         long limitNanos = peers.timing().responsiveNanos();
-        NodeSet others = peers.select(context.members, id -> true);
+        NodeSet others = peers.select(ring, id -> true);
         return !others.allMatch(id -> peers.isResponsive(id)
                 || others.allMatch(observer -> links.reportAgeNanos(observer, id) >= limitNanos
                         || links.reportedUnansweredNanos(observer, id) < limitNanos));
@@ -74,20 +85,26 @@ final class PathQuality {
     boolean isAtFault() {
         return isBlamed
                 && context.loop.nanoTime() - blamedSinceNanos >= peers.timing().evictionNanos()
-                && peers.isMajority(peers.select(
-                        context.members,
-                        id -> isLossyOrSlow(id) && !peers.note(id).isDegraded()));
+                && context.loop.nanoTime() - onlyCauseSinceNanos
+                        >= peers.timing().responsiveNanos()
+                && !peers.select(ring, this::isLossyOrSlow).isEmpty()
+                && peers.isMajority(
+                        peers.select(ring, id -> isBroken(id) && !peers.note(id).isDegraded()));
     }
 
     private boolean isLossyOrSlow(int nodeId) {
-        return peers.links().isLossy(nodeId)
-                || peers.isSlow(nodeId)
+        return peers.links().isLossy(nodeId) || peers.isSlow(nodeId);
+    }
+
+    /** Under heavy loss, some paths pass no pong at all. */
+    private boolean isBroken(int nodeId) {
+        return isLossyOrSlow(nodeId)
                 || peers.links().unansweredNanos(nodeId) >= peers.timing().silenceNanos();
     }
 
     /** Describes the bad paths for the log. */
     String evidence() {
-        NodeSet bad = peers.select(context.members, this::isLossyOrSlow);
+        NodeSet bad = peers.select(ring, this::isBroken);
         return "its paths to " + FaultLog.nodes(bad) + " have blocked delivery for "
                 + FaultLog.seconds(context.loop.nanoTime() - blamedSinceNanos) + " (to node "
                 + Integer.toUnsignedString(bad.get(0)) + ": " + peers.describePath(bad.get(0)) + ")";

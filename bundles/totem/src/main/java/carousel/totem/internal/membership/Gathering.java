@@ -41,6 +41,7 @@ public final class Gathering {
 
     private final NodeSet theirProc = new NodeSet();
     private final NodeSet theirFailed = new NodeSet();
+    private long theirRingSequence;
     private final NodeSet candidates = new NodeSet();
     private final Random random;
     private final LoopTimer joinTimer;
@@ -53,6 +54,8 @@ public final class Gathering {
      * the others agree to exclude it.
      */
     private boolean failedToReceive;
+
+    private int timeoutsSinceCommit;
 
     public Gathering(RingContext context, RingStates states, TokenTimers tokenTimers) {
         this.context = context;
@@ -80,6 +83,7 @@ public final class Gathering {
         joinTimer.cancel();
         consensusTimer.cancel();
         delayedJoin.cancel();
+        timeoutsSinceCommit = 0;
         states.gate().reset();
     }
 
@@ -195,6 +199,7 @@ public final class Gathering {
             return;
         }
         boolean isLeave = Join.isLeave(join, at);
+        theirRingSequence = ringSequence;
         context.recordRingSequence(ringSequence);
         if (isLeave) {
             states.leaseKeeper().released(sender, ringSequence);
@@ -223,9 +228,9 @@ public final class Gathering {
                 !theirFailed.contains(context.nodeId) && !(isOld && context.members.contains(sender));
             case GATHER -> !isOutdatedAccusation(sender, ringSequence);
             // Accept join messages only from members of the forming ring. One that was sent before that ring was
-            // proposed must also name a new candidate (protocol rules J-2, J-6).
+            // proposed must also name a new candidate or failure (protocol rules J-2, J-6).
             case COMMIT ->
-                (!isOld || (sender != context.nodeId && namesFurtherCandidate()))
+                (!isOld || (sender != context.nodeId && (namesFurtherCandidate() || namesFurtherFailure(ringSequence))))
                         && context.newMembers.contains(sender);
             case RECOVERY -> !isOld && context.newMembers.contains(sender);
         };
@@ -253,6 +258,17 @@ public final class Gathering {
             }
         }
         return false;
+    }
+
+    /**
+     * Returns whether the join message accuses a member of the forming ring. Its sender keeps that accusation until it
+     * installs a ring, so it will reject the commit token (protocol rule J-6).
+     */
+    private boolean namesFurtherFailure(long ringSequence) {
+        return states.failover().isEnabled()
+                && Long.compareUnsigned(ringSequence, context.installedRingId.sequence()) >= 0
+                && theirProc.containsAll(proc)
+                && !failed.containsAll(theirFailed);
     }
 
     /** Counts the sender as agreeing if its node lists equal ours, or merges its new entries (protocol rule J-3). */
@@ -304,7 +320,7 @@ public final class Gathering {
         }
         if (theirFailed.contains(context.nodeId)) {
             failed.add(sender);
-        } else if (context.members.contains(sender)) {
+        } else if (context.members.contains(sender) && !states.failover().hasMovedOn(sender, theirRingSequence)) {
             failed.addAll(theirFailed);
         } else if (states.failover().mergeRules().dropsAccuser(candidates(), theirFailed)) {
             failed.add(sender);
@@ -350,12 +366,10 @@ public final class Gathering {
     /** Marks every candidate that has not agreed as failed and starts a new round (protocol rule G-6). */
     private void failUnresponsiveCandidates() {
         context.statistics.count(RingCounter.CONSENSUS_TIMEOUTS);
-        boolean grantsAnotherRound = context.statistics.continuousGather <= EXTRA_ROUNDS
-                && candidates()
-                        .allMatch(id ->
-                                consensus.contains(id) || states.failover().isOnlyLate(id));
-        for (int i = 0; i < proc.size() && !grantsAnotherRound; i++) {
-            if (!consensus.contains(proc.get(i))) {
+        boolean hasRoundsLeft = ++timeoutsSinceCommit <= EXTRA_ROUNDS;
+        for (int i = 0; i < proc.size(); i++) {
+            if (!consensus.contains(proc.get(i))
+                    && !(hasRoundsLeft && states.failover().isOnlyLate(proc.get(i)))) {
                 failed.add(proc.get(i));
             }
         }

@@ -95,7 +95,7 @@ public final class FailoverChecker implements RunObserver {
 
     /** Checks W-1, and W-7 for the membership. */
     private void checkBlame(SimulatedNode node, String event, ConfigurationChange ring) {
-        if (history.canAffectHealthyNodes() || hasOlderNodeTimedOut()) {
+        if (history.canAffectHealthyNodes() || hasOtherSoftwareTimedOut()) {
             return;
         }
         if (history.blameless().contains(node)) {
@@ -111,12 +111,14 @@ public final class FailoverChecker implements RunObserver {
         }
     }
 
-    /** Release 0.3.0 removes a member at its first consensus timeout, even if several short pauses explain it. */
-    private boolean hasOlderNodeTimedOut() {
-        return layer.olderNodes().stream()
-                .map(simulation::node)
-                .anyMatch(node -> node.isRunning()
-                        && node.totem().statistics().getOrDefault(RingCounter.CONSENSUS_TIMEOUTS, 0L) > 0);
+    /**
+     * Daemons and release 0.3.0 remove a member at their first consensus timeout, even if several short pauses explain
+     * it. No other node can prevent that.
+     */
+    private boolean hasOtherSoftwareTimedOut() {
+        return simulation.nodes().stream()
+                .filter(node -> node.isRunning() && !layer.isCurrent(node.id()))
+                .anyMatch(node -> node.totem().statistics().getOrDefault(RingCounter.CONSENSUS_TIMEOUTS, 0L) > 0);
     }
 
     /** Checks W-3. A node that starts or stops makes even daemons gather before the token timeout. */
