@@ -16,7 +16,7 @@ public interface HeartbeatUser {
     /** The interval between calls of {@link #heartbeat}. */
     long HEARTBEAT_NANOS = 200_000_000L;
 
-    /** Runs after the regular pings of a heartbeat have been sent. It may call {@link Connectivity#ping}. */
+    /** Runs before the regular pings of a heartbeat are sent. It may call {@link Connectivity#ping}. */
     void heartbeat();
 
     /** Writes {@link #DATA_BYTES} bytes at an offset of the big-endian pong that answers a host's ping. */

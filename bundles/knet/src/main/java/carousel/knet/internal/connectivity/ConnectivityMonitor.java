@@ -92,6 +92,13 @@ public final class ConnectivityMonitor implements Connectivity {
         return settings.enabled() && !isClosed;
     }
 
+    /** Lets the user of the heartbeat send its pings, which replace regular ones that are due. */
+    public void beforeHeartbeat() {
+        if (user != null && isEnabled()) {
+            user.heartbeat();
+        }
+    }
+
     /** Runs the checks that accompany each heartbeat. */
     public void heartbeat() {
         pauses.heartbeat(loop.nanoTime());
@@ -107,9 +114,6 @@ public final class ConnectivityMonitor implements Connectivity {
         }
         if (!timer.isRunning()) {
             tick();
-        }
-        if (user != null && isEnabled()) {
-            user.heartbeat();
         }
     }
 

@@ -65,6 +65,7 @@ public final class Heartbeat {
         if (adjust) {
             ticksToAdjustment = TICKS_PER_ADJUSTMENT;
         }
+        monitor.beforeHeartbeat();
         long now = loop.nanoTime();
         for (Host host : hosts.all()) {
             host.countHeartbeat();

@@ -15,7 +15,7 @@ final class HeldPromises {
         final int nodeId;
         long endNanos;
 
-        /** When this node last pinged the peer to renew the promise. */
+        /** When this node last pinged the peer, as far as it knows. A regular ping is known from its pong. */
         long requestedNanos;
 
         Promise(int nodeId, long expiredNanos) {
@@ -55,13 +55,16 @@ final class HeldPromises {
         }
     }
 
-    /** Stores a member's promise that lasts until this time. */
-    void accept(int nodeId, long endNanos) {
+    /** Stores a member's promise that answers a ping of {@code pingNanos} and lasts until {@code endNanos}. */
+    void accept(int nodeId, long pingNanos, long endNanos) {
         int index = indexOf(nodeId);
         if (index < 0) {
             return;
         }
         Promise promise = promises.get(index);
+        if (pingNanos - promise.requestedNanos > 0) {
+            promise.requestedNanos = pingNanos;
+        }
         if (endNanos - promise.endNanos > 0) {
             promise.endNanos = endNanos;
             for (; index > 0 && endNanos - promises.get(index - 1).endNanos > 0; index--) {

@@ -22,6 +22,9 @@ import java.util.concurrent.TimeUnit;
  * neither before its promise (O-2) nor after it (O-4).
  */
 public final class LeaseKeeper implements HeartbeatUser {
+    /** A node whose lease needs no renewal still checks this often whether its members have changed their software. */
+    private static final int HEARTBEATS_PER_MODE_CHECK = 8;
+
     private final RingContext context;
     private final RingStates states;
     private final GivenPromises given;
@@ -29,6 +32,7 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     private final LoopTimer earlyRenewal;
     private long renewedEarlyNanos;
+    private int idleHeartbeats;
 
     private Lease lease = Lease.NOT_REQUIRED;
 
@@ -139,7 +143,9 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     @Override
     public void heartbeat() {
-        if (context.running) {
+        // An idle node runs this code five times per second, so it does nothing until the lease needs renewing.
+        boolean isDue = !isRequired || lease.endNanos() - context.loop.nanoTime() <= neededNanos();
+        if (context.running && (isDue || ++idleHeartbeats % HEARTBEATS_PER_MODE_CHECK == 0)) {
             isModeOutdated = isRequired != isWanted() || isFast() != publishedFast;
             renew();
         }
@@ -147,9 +153,13 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     private void renew() {
         if (context.running && isMajorityRule() && context.votes.isMajority(context.members)) {
-            // The lease must outlast a tolerated interruption even if that begins just before the next heartbeat.
-            held.renew(links(), timing().silenceNanos() + HEARTBEAT_NANOS / 2);
+            held.renew(links(), neededNanos());
         }
+    }
+
+    /** The lease must outlast a tolerated interruption even if that begins just before the next heartbeat. */
+    private long neededNanos() {
+        return timing().silenceNanos() + HEARTBEAT_NANOS / 2;
     }
 
     @Override
@@ -187,7 +197,7 @@ public final class LeaseKeeper implements HeartbeatUser {
                 && PromiseField.covers(pong, at, context.installedRingId.sequence())) {
             // The peer made the promise after the ping was sent, and its clock may run faster (protocol rule O-2).
             long countedNanos = FailoverTiming.withoutDrift(Math.min(durationNanos, timing().promiseNanos()));
-            held.accept(hostId, pingNanos + countedNanos);
+            held.accept(hostId, pingNanos, pingNanos + countedNanos);
             if (isRequired) {
                 publish(lease.times());
             }
