@@ -112,6 +112,11 @@ public final class RingContext {
         lastToken = new LastToken(network);
     }
 
+    /** Returns whether a committed ring has not been installed yet, or its services are still synchronising. */
+    public boolean isChangingRing() {
+        return waitingForTransition || ringId.sequence() != installedRingId.sequence();
+    }
+
     public boolean isRepresentative() {
         return ringId.representative() == nodeId;
     }

@@ -15,6 +15,8 @@ import java.nio.ByteBuffer;
  * that this node lacks (protocol rules T-8, T-9).
  */
 final class RetransmitList {
+    private static final int URGENT_MISS_COUNT = 2;
+
     private final RingContext context;
 
     RetransmitList(RingContext context) {
@@ -51,16 +53,20 @@ final class RetransmitList {
         return sent;
     }
 
-    /** Requests the retransmission of messages that have been missing for miss_count_const token visits. */
-    void request(ByteBuffer token, MessageWindow window) {
+    /**
+     * Requests the retransmission of messages that have been missing for miss_count_const token visits.
+     *
+     * @param isUrgent whether two visits are enough, because a ring change waits for the messages (protocol rule U-11)
+     */
+    void request(ByteBuffer token, MessageWindow window, boolean isUrgent) {
+        int missCount = context.settings.missCountConst();
+        int requiredMisses = isUrgent ? Math.min(missCount, URGENT_MISS_COUNT) : missCount;
         int entries = OrfToken.rtrEntries(token, 0);
         int last = OrfToken.seq(token, 0);
         for (int seq = window.aru() + 1;
                 entries < OrfToken.MAX_RTR_ENTRIES && !SequenceNumber.precedes(last, seq) && window.isInWindow(seq);
                 seq++) {
-            if (!window.contains(seq)
-                    && window.countMiss(seq) >= context.settings.missCountConst()
-                    && !isListed(token, entries, seq)) {
+            if (!window.contains(seq) && window.countMiss(seq) >= requiredMisses && !isListed(token, entries, seq)) {
                 OrfToken.putRtr(token, 0, entries, context.ringId, seq);
                 entries++;
             }

@@ -183,7 +183,8 @@ public final class TokenPassing {
         parking.tokenReceived(received, at, receivedLength, nowNanos);
         int allowed = flowControl.allowed(token, waiting);
         int retransmitted = retransmitList.serve(token, window, allowed); // retransmit (protocol rule T-8)
-        retransmitList.request(token, window); // request the messages that this node lacks (protocol rule T-9)
+        boolean isUrgent = context.isChangingRing() && states.failover().isTokenHeartbeat();
+        retransmitList.request(token, window, isUrgent); // the messages that this node lacks (protocol rule T-9)
         int sent = send(token, window, allowed - retransmitted);
         flowControl.account(token, waiting, sent + retransmitted);
         updateAru(token, window);

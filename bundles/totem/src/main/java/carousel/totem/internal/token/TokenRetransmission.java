@@ -145,7 +145,8 @@ final class TokenRetransmission {
     }
 
     private long timeoutNanos() {
-        return 2 * rotationNanos + MARGIN_NANOS;
+        // Delivery waits for a ring change, which needs about ten rotations, so an early duplicate is the lesser cost.
+        return (context.isChangingRing() ? rotationNanos + rotationNanos / 4 : 2 * rotationNanos) + MARGIN_NANOS;
     }
 
     private long configuredNanos() {
