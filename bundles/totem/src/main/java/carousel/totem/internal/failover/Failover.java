@@ -64,6 +64,9 @@ public final class Failover {
     /** The start of the current period in which this node has run without a pause. */
     private long steadySinceNanos;
 
+    /** The sum of this node's pauses since the checks began, up to the token timeout. */
+    private long pausedNanos;
+
     private RingNote published = RingNote.NONE;
 
     public Failover(RingContext context, RingStates states) {
@@ -191,6 +194,7 @@ public final class Failover {
         if (isEnabled() && context.running && !timer.isRunning()) {
             checkedNanos = context.loop.nanoTime();
             steadySinceNanos = checkedNanos;
+            pausedNanos = 0;
             timer.start(timing().checkNanos());
         }
     }
@@ -204,8 +208,11 @@ public final class Failover {
         if (elapsedNanos > timing().checkNanos() + timing().steadyNanos()) {
             steadySinceNanos = nowNanos; // this node was paused
         }
+        long latenessNanos = Math.max(0, elapsedNanos - RELAXED_CHECK_FACTOR * timing().checkNanos());
+        pausedNanos = Math.min(pausedNanos + latenessNanos, timing().tokenNanos());
+        quality.paused(latenessNanos);
         isTokenHeartbeat = mode.hasNoLegacyMember();
-        quality.update(isStalled() || isMessageStuck, states.gathering().expectedMembers());
+        quality.update(isStalled(), isMessageStuck, states.gathering().expectedMembers());
         readReleases();
         updateQuarantine();
         updateMembership(nowNanos);
@@ -292,7 +299,7 @@ public final class Failover {
         boolean isAboutToInstall = states.is(RingState.RECOVERY)
                 && candidates.allMatch(id -> id == context.nodeId || (peers.isResponsive(id) && !detector.hasLeft(id)));
         boolean hasLostLease = states.leaseKeeper().lease().hasEnded(context.loop.nanoTime());
-        return !isAboutToInstall && detector.isIsolated(candidates, hasLostLease);
+        return !isAboutToInstall && detector.isIsolated(candidates, hasLostLease, pausedNanos);
     }
 
     private void leaveForItsPaths() {

@@ -103,22 +103,29 @@ final class FailureDetector {
     }
 
     /**
-     * Returns whether the silent members may form a majority ring without this node (protocol rule U-3). Members whose
-     * reports still arrive do not count: they may only be overloaded, and would report an eviction themselves.
+     * Returns whether the silent members may form a majority ring without this node (protocol rule U-3).
+     *
+     * @param pausedNanos how long this node has recently been paused. Its packets may have been waiting as long again
      */
-    boolean isIsolated(NodeSet candidates, boolean hasLostLease) {
-        Connectivity links = peers.links();
-        NodeSet silent = peers.select(
-                context.members,
-                id -> Math.min(links.unansweredNanos(id), links.noteAgeNanos(id)) >= evictionNanos(id));
+    boolean isIsolated(NodeSet candidates, boolean hasLostLease, long pausedNanos) {
+        NodeSet silent = peers.select(context.members, id -> mayHaveEvictedThisNode(id, pausedNanos));
+        if (peers.isMajority(silent)) {
+            return true;
+        }
         // Silent members that are no majority can still make one with nodes outside this ring.
-        NodeSet remaining = peers.select(
-                candidates, id -> context.members.contains(id) ? !silent.contains(id) : peers.isResponsive(id));
-        return peers.isMajority(silent)
-                || (hasLostLease
-                        && !silent.isEmpty()
-                        && peers.isMajority(context.members)
-                        && !peers.isMajorityWithSelf(remaining));
+        NodeSet lost = peers.select(id -> silent.contains(id)
+                || !candidates.contains(id)
+                || (!context.members.contains(id) && !peers.isResponsive(id)));
+        return hasLostLease && !silent.isEmpty() && peers.isMajority(context.members) && peers.isMajority(lost);
+    }
+
+    /** A member whose reports still arrive may only be overloaded, unless they show this node as silent too. */
+    private boolean mayHaveEvictedThisNode(int nodeId, long pausedNanos) {
+        Connectivity links = peers.links();
+        long limitNanos = evictionNanos(nodeId);
+        return links.unansweredNanos(nodeId) >= limitNanos
+                && links.unansweredWallNanos(nodeId) >= limitNanos + pausedNanos
+                && links.noteAgeNanos(nodeId) >= limitNanos - links.reportedUnansweredNanos(nodeId, context.nodeId);
     }
 
     /** Returns whether one of these nodes has formed a majority ring without this node (protocol rule U-4). */

@@ -18,6 +18,7 @@ final class PathQuality {
     /** Whether the ring has stalled or missed a message since it last delivered normally. */
     private boolean isBlocked;
 
+    private boolean isMessageStuck;
     private boolean isBlamed;
     private long blamedSinceNanos;
 
@@ -37,15 +38,22 @@ final class PathQuality {
         isBlamed = false;
     }
 
+    /** Leaves a pause of this node out of the time for which its paths are blamed, since the pause blocked the ring. */
+    void paused(long pauseNanos) {
+        blamedSinceNanos += pauseNanos;
+    }
+
     /**
      * Samples the paths.
      *
-     * @param isBlockedNow whether the ring is stalled or misses a message
+     * @param isStalled whether the token is late or a ring is forming
+     * @param isStuck whether a message stays missing despite retransmissions
      * @param candidates the nodes that the ring still waits for
      */
-    void update(boolean isBlockedNow, NodeSet candidates) {
+    void update(boolean isStalled, boolean isStuck, NodeSet candidates) {
         ring.setTo(candidates);
-        isBlocked |= isBlockedNow;
+        isMessageStuck = isStuck;
+        isBlocked |= isStalled || isStuck;
         isBadNow = peers.isMajority(peers.select(ring, this::isBad));
         boolean wasBlamed = isBlamed;
         isBlamed = isBlocked
@@ -63,13 +71,14 @@ final class PathQuality {
         return (peers.links().isSuspect(nodeId) || peers.isSlow(nodeId)) && !peers.hadPlannedOutage(nodeId);
     }
 
-    /** Returns whether another member is silent for a third one too, which would block delivery by itself. */
+    /** Returns whether another member is silent for a third one with good paths too, which would block delivery by itself. */
     private boolean isAnotherMemberSilent() {
         Connectivity links = peers.links();
         long limitNanos = peers.timing().responsiveNanos();
         NodeSet others = peers.select(ring, id -> true);
         return !others.allMatch(id -> peers.isResponsive(id)
                 || others.allMatch(observer -> links.reportAgeNanos(observer, id) >= limitNanos
+                        || peers.note(observer).isDegraded()
                         || links.reportedUnansweredNanos(observer, id) < limitNanos));
     }
 
@@ -92,8 +101,12 @@ final class PathQuality {
                         peers.select(ring, id -> isBroken(id) && !peers.note(id).isDegraded()));
     }
 
+    /** A little loss is enough to keep a long message from arriving, but only heavy loss stops the token. */
     private boolean isLossyOrSlow(int nodeId) {
-        return peers.links().isLossy(nodeId) || peers.isSlow(nodeId);
+        boolean isEnough = isMessageStuck
+                || !peers.isHealthy(nodeId)
+                || peers.links().unansweredNanos(nodeId) > peers.timing().lateNanos();
+        return (peers.links().isLossy(nodeId) && isEnough) || peers.isSlow(nodeId);
     }
 
     /** Under heavy loss, some paths pass no pong at all. */

@@ -98,6 +98,10 @@ public final class FailoverChecker implements RunObserver {
         if (history.canAffectHealthyNodes() || hasOtherSoftwareTimedOut()) {
             return;
         }
+        if (layer.olderNodes().contains(node.id()) && node.status().members().equals(List.of(node.id()))) {
+            // Release 0.3.0 adds up the pauses of its peers, and then leaves by itself.
+            return;
+        }
         if (history.blameless().contains(node)) {
             String reason =
                     history.pauseMillis(node) > 0 ? "none of its pauses reached the token timeout" : "it had no fault";
