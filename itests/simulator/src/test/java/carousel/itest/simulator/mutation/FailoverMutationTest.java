@@ -25,15 +25,15 @@ class FailoverMutationTest {
     private static final String MERGE_DURING_CUT =
             "set consensus 4400; seconds 55; at 20 partition 3; at 40 heal; at 40 partition 1";
 
-    private static final String PAUSES_AT_EACH_POINT_OF_A_RENEWAL = "traffic 20/s; set quarantine_time 0; seconds 50;"
-            + " at 20 pause 3 4500 ms; at 28.2 pause 3 4500 ms; at 36.4 pause 3 4500 ms; at 44.6 pause 3 4500 ms";
+    private static final String EARLY_CONSENSUS_TIMEOUT = "nodes 4; votes 1=2 2=1 3=1 4=1; set token_coefficient 0;"
+            + " set consensus 1000; at 20 partition 3; at 20 pause 3 8000 ms; at 20 leave 4";
 
     @TempDir
     Path directory = Path.of("");
 
     static List<Arguments> cases() {
         return List.of(
-                arguments("V-1", FailoverMistakes.NO_GATE, PAUSES_AT_EACH_POINT_OF_A_RENEWAL),
+                arguments("V-1", FailoverMistakes.NO_GATE, EARLY_CONSENSUS_TIMEOUT),
                 arguments(
                         "V-1",
                         FailoverMistakes.NO_WAIT_AFTER_RESTART,
