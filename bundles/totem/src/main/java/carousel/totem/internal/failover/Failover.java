@@ -25,6 +25,9 @@ public final class Failover {
 
     private static final int RELAXED_CHECK_FACTOR = 4;
 
+    /** A ring change retransmits after two visits (protocol rule U-11), and delivery has already waited for it. */
+    private static final int STUCK_VISITS_IN_RING_CHANGE = 2;
+
     private final RingContext context;
     private final RingStates states;
     private final Peers peers;
@@ -171,7 +174,8 @@ public final class Failover {
      */
     public void visited(int visitsWithSameGap, long nowNanos) {
         isMessageMissing = visitsWithSameGap > 0;
-        isMessageStuck = visitsWithSameGap > 2 * context.settings.missCountConst();
+        isMessageStuck = visitsWithSameGap
+                > (context.isChangingRing() ? STUCK_VISITS_IN_RING_CHANGE : 2 * context.settings.missCountConst());
         activity.visited(context.ringWindow.highSeq(), nowNanos);
         visitsUntilSettled = Math.max(0, visitsUntilSettled - 1);
         if (isMessageStuck) {
