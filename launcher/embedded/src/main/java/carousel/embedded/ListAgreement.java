@@ -75,6 +75,7 @@ final class ListAgreement {
         }
     }
 
+    private final int selfId;
     private final Node node;
     private final LongSupplier clockNanos;
     private final Duration timeout;
@@ -92,7 +93,8 @@ final class ListAgreement {
     private @Nullable MemberList lastProposal;
 
     /** @param running the list that the node has stored and started with */
-    ListAgreement(MemberList running, Node node, LongSupplier clockNanos, Duration timeout) {
+    ListAgreement(int selfId, MemberList running, Node node, LongSupplier clockNanos, Duration timeout) {
+        this.selfId = selfId;
         newest = running;
         stored = running;
         applied = running;
@@ -148,7 +150,7 @@ final class ListAgreement {
             node.send(Message.ANNOUNCEMENT, stored);
         }
         // Waiting for the announcements keeps the links to a removed node open until that node knows of its removal.
-        boolean isDue = (stored.isCommitted() && isAnnouncedByAll(stored))
+        boolean isDue = (stored.isCommitted() && isAnnouncedByAll(stored) && !awaitsRemovedNode())
                 || clockNanos.getAsLong() - adoptedNanos > GRACE_NANOS;
         if (!applied.equals(stored) && isDue && node.apply(stored)) {
             applied = stored;
@@ -156,6 +158,15 @@ final class ListAgreement {
         while (!changes.isEmpty() && finish(changes.element())) {
             changes.remove();
         }
+    }
+
+    /**
+     * Returns whether another node of the ring has been removed and has not left yet. It releases the members from their
+     * promises when it leaves. Without its links, they would have to wait until its lease has ended.
+     */
+    private boolean awaitsRemovedNode() {
+        Set<Integer> members = stored.addresses().keySet();
+        return members.contains(selfId) && !members.containsAll(ring);
     }
 
     /** Advances a change, and returns whether its future is complete. */

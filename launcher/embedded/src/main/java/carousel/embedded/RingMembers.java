@@ -132,7 +132,7 @@ final class RingMembers implements AutoCloseable {
     /** Begins to follow the changes of the list, once the node runs. */
     void attach(Cpg cpg, Node node) {
         Running running = new Running(node);
-        ListAgreement started = new ListAgreement(list, running, System::nanoTime, timeout);
+        ListAgreement started = new ListAgreement(self.id(), list, running, System::nanoTime, timeout);
         agreement = started;
         running.session.complete(
                 cpg.join(JoinRequest.of(GROUP).withExecutor(this::onWorker).withCurrentRing(), new Listener(started)));
@@ -357,6 +357,8 @@ final class RingMembers implements AutoCloseable {
         /** Ends a removed node's part in the ring, so that it reports the loss of its locks without delay. */
         void leaveIfRemoved() {
             if (wasRemoved && !list.contains(self)) {
+                exclude(self.id());
+                // The first call does nothing if the node uses Corosync's failure detection.
                 list.addresses().keySet().forEach(this::exclude);
             }
         }

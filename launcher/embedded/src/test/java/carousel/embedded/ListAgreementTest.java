@@ -34,13 +34,14 @@ class ListAgreementTest {
 
     private final class Peer implements ListAgreement.Node {
         final int id;
-        final ListAgreement agreement = new ListAgreement(THREE, this, () -> nowNanos, TIMEOUT);
+        final ListAgreement agreement;
         List<Peer> group = List.of();
         MemberList running = THREE;
         boolean isDiskFull;
 
         Peer(int id) {
             this.id = id;
+            agreement = new ListAgreement(id, THREE, this, () -> nowNanos, TIMEOUT);
         }
 
         @Override
@@ -134,6 +135,18 @@ class ListAgreementTest {
         assertEquals(THREE, three.running);
         connect(one, two, three);
         assertEquals(Set.of(1, 2, 3, 4), three.ids());
+    }
+
+    @Test
+    void membersKeepTheirLinksToARemovedNodeUntilItHasLeft() {
+        connect(one, two, three);
+        CompletableFuture<Void> removal = one.request(list -> list.remove(3));
+        deliver();
+        assertEquals(Set.of(1, 2), three.ids());
+        assertEquals(Set.of(1, 2, 3), one.ids());
+        connect(one, two);
+        assertSucceeds(removal);
+        assertEquals(Set.of(1, 2), one.ids());
     }
 
     @Test

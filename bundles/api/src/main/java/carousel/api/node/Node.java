@@ -48,7 +48,7 @@ public interface Node {
     /**
      * Forms a ring without another node as soon as that node cannot be quorate any more. Call it when a reload has
      * removed the links between the two nodes, because a node that is still reachable rejoins. Does nothing if that node
-     * is not a member.
+     * is not a member. With its own id, a node with fast failure detection leaves the ring and stays alone for 5 s.
      *
      * @return a future that completes when the change has begun, and fails as for {@link #status}
      */

@@ -84,6 +84,9 @@ public interface Totem extends AutoCloseable {
      *
      * <p>Corosync has no such feature but is compatible with it: its nodes see an ordinary report of a failed member. A
      * node that is still reachable rejoins with the next ring change.
+     *
+     * <p>With its own id, a node with fast failure detection leaves the ring and stays alone for 5 s. The others then
+     * need not wait for its lease.
      */
     void memberGone(int nodeId);
 

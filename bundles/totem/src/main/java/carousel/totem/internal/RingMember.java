@@ -197,7 +197,9 @@ public final class RingMember implements Totem {
 
     @Override
     public void memberGone(int nodeId) {
-        if (context.running && nodeId != context.nodeId) {
+        if (context.running && nodeId == context.nodeId) {
+            states.failover().leaveAndStayOut();
+        } else if (context.running) {
             states.gathering().memberGone(nodeId);
         }
     }

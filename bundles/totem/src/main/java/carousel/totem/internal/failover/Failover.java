@@ -28,6 +28,9 @@ public final class Failover {
     /** A ring change retransmits after two visits (protocol rule U-11), and delivery has already waited for it. */
     private static final int STUCK_VISITS_IN_RING_CHANGE = 2;
 
+    /** How long a node that has excluded itself avoids other rings (protocol rule G-8). */
+    private static final long STAY_OUT_NANOS = 5_000_000_000L;
+
     private final RingContext context;
     private final RingStates states;
     private final Peers peers;
@@ -63,6 +66,7 @@ public final class Failover {
 
     private long abandonedRingSequence;
     private long checkedNanos;
+    private long stayOutUntilNanos;
 
     /** The start of the current period in which this node has run without a pause. */
     private long steadySinceNanos;
@@ -75,6 +79,7 @@ public final class Failover {
     public Failover(RingContext context, RingStates states) {
         this.context = context;
         this.states = states;
+        stayOutUntilNanos = context.loop.nanoTime();
         peers = new Peers(context);
         faults = new FaultLog(context);
         detector = new FailureDetector(context, peers);
@@ -371,7 +376,7 @@ public final class Failover {
 
     /** Applies the rules U-5, U-8 and Q-4. An invitation is a join message that lists this node as a candidate. */
     private boolean admits(int nodeId, boolean isInvitation) {
-        if (isSettling() || quarantine.contains(nodeId)) {
+        if (isSettling() || quarantine.contains(nodeId) || isStayingOut()) {
             return false;
         }
         // A majority that has admitted this node waits for it. Two rings without a majority merge without any check.
@@ -386,6 +391,23 @@ public final class Failover {
         probePaths();
         scheduleCheck();
         return false;
+    }
+
+    /** Leaves the ring and releases its members, because this node was removed from the cluster (protocol rule G-8). */
+    public void leaveAndStayOut() {
+        if (isEnabled() && states.gathering().expectedMembers().size() > 1) {
+            stayOutUntilNanos = context.loop.nanoTime() + STAY_OUT_NANOS;
+            states.gathering().sendLeave();
+            states.withdraw();
+        }
+    }
+
+    /**
+     * Returns whether this node avoids other rings after it has left. If it rejoined before the others have removed
+     * their links, they would make new promises to it and have to wait for those to expire.
+     */
+    public boolean isStayingOut() {
+        return context.loop.nanoTime() - stayOutUntilNanos < 0;
     }
 
     /**

@@ -76,6 +76,17 @@ class LeaseTest {
         assertFalse(cluster.node(1).hasLostQuorum);
     }
 
+    @Test
+    void G8_nodeThatExcludesItselfReleasesTheOthersAndStaysOutForAWhile() {
+        TestCluster cluster = quorate(3);
+
+        cluster.node(3).totem.memberGone(3);
+
+        assertBetween(0, 500, cluster.millisUntilSize(1, 2));
+        assertBetween(4500, 6000, cluster.millisUntilSize(1, 3));
+        assertFalse(cluster.node(1).hasLostQuorum);
+    }
+
     /** Node 1 may have promised node 3 just before it restarted, and node 2 has promised nothing for long. */
     @Test
     void O5_restartedNodeWaitsBeforeItGivesAnotherRingItsMajority() {
