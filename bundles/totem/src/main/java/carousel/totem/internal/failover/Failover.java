@@ -44,6 +44,7 @@ public final class Failover {
     private final Outages outages;
     private final Departures departures;
     private final LoopTimer timer;
+    private final LoopTimer stayOut;
 
     private final Activity activity;
     private FailoverTiming activeTiming = FailoverTiming.of(FailoverSettings.OFF);
@@ -66,7 +67,6 @@ public final class Failover {
 
     private long abandonedRingSequence;
     private long checkedNanos;
-    private long stayOutUntilNanos;
 
     /** The start of the current period in which this node has run without a pause. */
     private long steadySinceNanos;
@@ -79,7 +79,7 @@ public final class Failover {
     public Failover(RingContext context, RingStates states) {
         this.context = context;
         this.states = states;
-        stayOutUntilNanos = context.loop.nanoTime();
+        stayOut = context.newTimer(this::scheduleCheck);
         peers = new Peers(context);
         faults = new FaultLog(context);
         detector = new FailureDetector(context, peers);
@@ -396,7 +396,7 @@ public final class Failover {
     /** Leaves the ring and releases its members, because this node was removed from the cluster (protocol rule G-8). */
     public void leaveAndStayOut() {
         if (isEnabled() && states.gathering().expectedMembers().size() > 1) {
-            stayOutUntilNanos = context.loop.nanoTime() + STAY_OUT_NANOS;
+            stayOut.start(STAY_OUT_NANOS);
             states.gathering().sendLeave();
             states.withdraw();
         }
@@ -407,7 +407,7 @@ public final class Failover {
      * their links, they would make new promises to it and have to wait for those to expire.
      */
     public boolean isStayingOut() {
-        return context.loop.nanoTime() - stayOutUntilNanos < 0;
+        return stayOut.isRunning();
     }
 
     /**
