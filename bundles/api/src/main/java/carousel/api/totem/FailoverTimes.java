@@ -23,7 +23,7 @@ public record FailoverTimes(
     /** The times of a node that is not running, or is not a ring member, such as a satellite. */
     public static final FailoverTimes UNKNOWN = new FailoverTimes(Guarantee.TIMEOUTS, 0, 0, 0, 0, 0);
 
-    /** What prevents two quorate partitions. */
+    /** The mechanism that prevents two quorate partitions. */
     public enum Guarantee {
         /** A node is quorate only while it holds a {@link Lease}, so two partitions are never quorate at once. */
         LEASE,

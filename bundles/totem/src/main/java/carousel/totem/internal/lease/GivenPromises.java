@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** The promises that this node has made, and the wait that they impose on a ring (protocol rules O-1, O-4 to O-6). */
 final class GivenPromises {
-    /** What this node owes one peer that was in a ring with it. */
+    /** The promise to one peer that was in a ring with this node. */
     private static final class Promise {
         /** The first and the last ring of the unbroken run of committed rings that contain the peer. */
         long firstRing;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class QuorumChecker {
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** What is known about one node. */
+    /** The recorded quorum answers of one node. */
     private static final class Answers {
         final SimulatedNode node;
         QuorumState last = QuorumState.UNDECIDED;
