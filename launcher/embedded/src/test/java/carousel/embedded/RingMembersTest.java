@@ -112,7 +112,8 @@ class RingMembersTest {
 
         members.remove(1).join();
         await(() -> two.status().ring().members().equals(List.of(2, 3, 4)));
-        assertEquals(Set.of(2, 3, 4), nodelist(two));
+        // The members keep their links to the removed node until it has left the ring.
+        await(() -> nodelist(two).equals(Set.of(2, 3, 4)));
         await(() -> !one.quorum().state().quorate());
         assertTrue(members.conflict().isPresent());
 
