@@ -106,8 +106,6 @@ class ClassArchiveIT {
             assertTrue(node.shell("lb").contains("Active"), "bundles are there");
             boolean isCopied = isCopied(node);
             node.await("all bundles are up", () -> node.console().contains("framework up"));
-            assertEquals(isCopied, node.console().contains("using the saved resolution"), node::console);
-            assertEquals(isCopied, node.console().contains(" saved manifests"), node::console);
             node.process().destroy();
             assertEquals(0, node.awaitEnd(), node::console);
             assertFalse(node.console().contains("[warning]"), node::console);

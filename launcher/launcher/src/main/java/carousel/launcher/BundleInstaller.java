@@ -1,6 +1,5 @@
 package carousel.launcher;
 
-import carousel.launcher.archive.SavedResolution;
 import carousel.launcher.archive.SharedClasses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,14 +58,14 @@ final class BundleInstaller {
      * @throws NodeFailure if the directory cannot be read, a start level is not a number, a required signature is
      *     missing, or the disk is full
      */
-    int install(Path directory, SavedResolution resolution, OnDemandBundles onDemand) throws NodeFailure {
+    int install(Path directory, OnDemandBundles onDemand) throws NodeFailure {
         int top = 1;
         List<Path> jars = jars(directory);
         logMissing(directory, jars);
         List<Bundle> bundles =
                 new ArrayList<>(installAll(jars.stream().filter(Files::exists).toList()));
         // Resolving all bundles together is faster than resolving each when it starts.
-        shared.resolve(context, bundles, resolution);
+        shared.resolve(context, bundles);
         complete = bundles.size() == jars.size();
         if (!complete) {
             skipUnresolved(bundles);

@@ -1,8 +1,6 @@
 package carousel.launcher;
 
 import carousel.launcher.archive.ClassArchive;
-import carousel.launcher.archive.SavedManifests;
-import carousel.launcher.archive.SavedResolution;
 import carousel.launcher.archive.SharedClasses;
 import carousel.launcher.archive.Training;
 import carousel.launcher.resident.ResidentCode;
@@ -88,12 +86,7 @@ final class StandaloneFramework {
         StandaloneFramework node = new StandaloneFramework(
                 stateDirectory, factory.newFramework(shared.configure(properties)), archive, loadAwareNanos);
         try {
-            SavedManifests manifests = new SavedManifests(node.framework);
-            if (isRestored) {
-                manifests.offer(NodeSettings.cache(work));
-            }
             node.framework.init(node::frameworkEvent);
-            int reusedManifests = manifests.complete();
             BundleContext context = node.framework.getBundleContext();
             context.addFrameworkListener(node::frameworkEvent);
             node.readiness.watch(context);
@@ -120,21 +113,18 @@ final class StandaloneFramework {
                     settings.startLevels(),
                     signatures != null && signatures.all() ? signatures : null,
                     stateDirectory);
-            SavedResolution resolution = new SavedResolution(archive.trainingLog() != null);
             // The training run starts all bundles, so that the caches cover them.
             OnDemandBundles onDemand = new OnDemandBundles(archive.trainingLog() == null ? properties : Map.of());
-            int top = bundles.install(settings.home().resolve("bundles"), resolution, onDemand);
+            int top = bundles.install(settings.home().resolve("bundles"), onDemand);
             onDemand.register(context);
             onDemand.startConfigured(Path.of(context.getProperty("carousel.conf")));
             code.watchBundles(context, shared::isShared);
             node.framework.start();
             node.framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> {
                 LOGGER.info(
-                        "framework up with {} bundles in {} ms{}{}",
+                        "framework up with {} bundles in {} ms",
                         context.getBundles().length,
-                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos),
-                        resolution.isReused() ? ", using the saved resolution" : "",
-                        reusedManifests > 0 ? ", with " + reusedManifests + " saved manifests" : "");
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos));
                 node.exitIfNoEngine(exit, bundles);
             });
         } catch (BundleException e) {

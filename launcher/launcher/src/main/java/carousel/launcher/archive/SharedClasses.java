@@ -20,6 +20,7 @@ import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
+import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,7 +98,7 @@ public final class SharedClasses {
     }
 
     /** Resolves the bundles for the first time, and shares those that qualify. Call it before any bundle starts. */
-    public void resolve(BundleContext system, Collection<Bundle> bundles, SavedResolution resolution) {
+    public void resolve(BundleContext system, Collection<Bundle> bundles) {
         Map<Bundle, DelegationLoader> loaders = new LinkedHashMap<>();
         for (Bundle bundle : bundles) {
             if (jarNames.contains(fileName(bundle.getLocation()))) {
@@ -105,7 +106,7 @@ public final class SharedClasses {
             }
         }
         firstLoaders = Map.copyOf(loaders);
-        resolution.resolve(system, bundles);
+        system.getBundle().adapt(FrameworkWiring.class).resolveBundles(bundles);
         firstLoaders = Map.of();
         loaders.keySet().removeIf(bundle -> bundle.getState() != Bundle.RESOLVED);
         loaders.keySet().forEach(DynamicImports::wire);

@@ -30,7 +30,6 @@ public final class Training {
             return;
         }
         ResidentCode.saveJdkIndex(Path.of(context.getProperty(Constants.FRAMEWORK_STORAGE)));
-        SavedManifests.save(context);
         linkBundleClasses(context, archive.trainingLog());
         if (archive.sharedJar() != null) {
             loadSharedClasses(archive.sharedJar());

@@ -166,7 +166,7 @@ class SharedClassesTest {
         for (Path jar : jars) {
             bundles.add(framework.getBundleContext().installBundle("reference:" + jar.toUri()));
         }
-        shared.resolve(framework.getBundleContext(), bundles, new SavedResolution(false));
+        shared.resolve(framework.getBundleContext(), bundles);
         return bundles;
     }
 
