@@ -149,6 +149,11 @@ public interface Connectivity {
         return ByteBuffer.allocate(0).asReadOnlyBuffer();
     }
 
+    /** Returns how much longer a peer's last report was in the network than the one before it, or 0. */
+    default long noteDelayNanos(int hostId) {
+        return 0;
+    }
+
     /** Returns the time since any report of a peer arrived, or {@link Long#MAX_VALUE} if none has. */
     default long noteAgeNanos(int hostId) {
         return Long.MAX_VALUE;

@@ -217,8 +217,12 @@ public final class ConnectivityMonitor implements Connectivity {
 
     /** Stores a valid report. */
     public void reportReceived(Host host, ByteBuffer packet, int at, int length) {
-        boolean hasRestarted =
-                reports.store(host, Report.sender(packet, at), Report.entries(packet, at, length), loop.nanoTime());
+        boolean hasRestarted = reports.store(
+                host,
+                Report.sender(packet, at),
+                Report.entries(packet, at, length),
+                loop.nanoTime(),
+                pauses.backlogNanos(loop.nanoTime()));
         if (hasRestarted) {
             reporter.forget(host);
             host.restarted(); // the restart went unnoticed because the new process's first pings were lost
@@ -443,6 +447,11 @@ public final class ConnectivityMonitor implements Connectivity {
     @Override
     public ByteBuffer note(int hostId) {
         return reports.note(hostId);
+    }
+
+    @Override
+    public long noteDelayNanos(int hostId) {
+        return reports.noteDelayNanos(hostId);
     }
 
     @Override

@@ -1,6 +1,10 @@
 package carousel.knet.internal.connectivity;
 
 import carousel.api.knet.NodeReport;
+import carousel.api.knet.PathState;
+import carousel.api.knet.PeerKind;
+import carousel.api.knet.PeerReport;
+import carousel.api.knet.Route;
 import carousel.knet.internal.link.Host;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.wire.Report;
@@ -19,6 +23,9 @@ final class PeerReports {
     /** An entry expires when this many complete reports should have repeated it: its node has been removed. */
     private static final int PERIODS_TO_EXPIRE = 6;
 
+    /** Each of two clocks may be 1 % off, which must not look like a delay. */
+    private static final int PERCENT_WITHOUT_DRIFT = 98;
+
     /** @param reportingNanos the row's {@link Row#reportingNanos} when the entry arrived */
     private record Received(Report.Entry entry, long arrivalNanos, long reportingNanos) {}
 
@@ -26,6 +33,9 @@ final class PeerReports {
         final Map<Integer, Received> entries = new TreeMap<>();
         Report.Sender sender;
         long arrivalNanos;
+
+        /** How much longer the last report was in the network than the one before it. */
+        long delayNanos;
 
         /** How long the peer's reports have been arriving. An interruption adds at most one report period. */
         long reportingNanos;
@@ -51,9 +61,10 @@ final class PeerReports {
     /**
      * Stores a report, unless a newer one from the same peer has already arrived.
      *
+     * @param backlogNanos how long the report may have waited for this node
      * @return whether the peer has restarted since its previous report
      */
-    boolean store(Host observer, Report.Sender sender, List<Report.Entry> entries, long now) {
+    boolean store(Host observer, Report.Sender sender, List<Report.Entry> entries, long now, long backlogNanos) {
         Row row = rows.get(observer.id);
         if (row != null && Host.isOvertaken(sender.timeNanos(), row.sender.timeNanos())) {
             return false;
@@ -65,6 +76,10 @@ final class PeerReports {
         }
         long periodNanos = Reporter.periodNanos(hosts);
         row.reportingNanos += Math.min(now - row.arrivalNanos, periodNanos);
+        long sentLaterNanos = sender.timeNanos() - row.sender.timeNanos();
+        long arrivedLaterNanos = (now - row.arrivalNanos - backlogNanos) / 100 * PERCENT_WITHOUT_DRIFT;
+        row.delayNanos =
+                sentLaterNanos < 0 || arrivedLaterNanos < sentLaterNanos ? 0 : arrivedLaterNanos - sentLaterNanos;
         row.sender = sender;
         row.arrivalNanos = now;
         for (Report.Entry entry : entries) {
@@ -100,6 +115,19 @@ final class PeerReports {
         return received != null && received.entry().canRelay();
     }
 
+    /** Returns whether a peer reports a capable host as responding on a link with less than this loss. */
+    boolean hasLink(int observerId, int hostId, int lossLimitPercent) {
+        Received received = find(observerId, hostId);
+        if (received == null) {
+            return false;
+        }
+        PeerReport peer = received.entry().peer();
+        return peer.kind() == PeerKind.CAROUSEL
+                && peer.route() == Route.DIRECT
+                && peer.links().stream()
+                        .anyMatch(path -> path.state() == PathState.UP && path.lossPercent() < lossLimitPercent);
+    }
+
     long ageNanos(int observerId, int hostId, long now) {
         Received received = find(observerId, hostId);
         return received == null ? Long.MAX_VALUE : now - received.arrivalNanos();
@@ -115,6 +143,11 @@ final class PeerReports {
     ByteBuffer note(int observerId) {
         Row row = rows.get(observerId);
         return (row == null ? NO_NOTE : row.sender.note()).duplicate();
+    }
+
+    long noteDelayNanos(int observerId) {
+        Row row = rows.get(observerId);
+        return row == null ? 0 : row.delayNanos;
     }
 
     long noteAgeNanos(int observerId, long now) {

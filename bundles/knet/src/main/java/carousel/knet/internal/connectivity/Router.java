@@ -19,6 +19,12 @@ final class Router {
     private static final int CANDIDATES_PER_TICK = 3;
 
     /**
+     * The loss of round trips from which a link is never used for relaying. A network that loses 5 % of its packets loses
+     * 10 % of its round trips on average, and a sample of 32 often shows twice as much.
+     */
+    private static final int LOSSY_RELAY_PERCENT = 30;
+
+    /**
      * The interval between pings through a healthy relay. A search for a relay also slows down to this interval once it
      * has been unsuccessful for a long time.
      */
@@ -64,14 +70,18 @@ final class Router {
             // The relay is unreachable. Record a ping anyway, so that the host counts as not responding.
             host.silence.pingSent(now);
         }
-        boolean isRecent = relay.search(now) < watchNanos;
+        long searchedNanos = relay.search(now);
+        boolean isRecent = searchedNanos < watchNanos;
         if (!isRecent && relay.isInUse()) {
             stopRelaying(host);
         } else if (relay.startRound(now, isRecent ? Prober.MIN_PING_GAP_NANOS : SLOW_INTERVAL_NANOS)) {
             if (firstHop != null && relay.isInUse()) {
                 control.pingThrough(firstHop, host, now, true);
             }
-            return pingCandidates(host, now) && isRecent;
+            // A lossy relay is better than no path, but it must not win against a clean one that answers a little
+            // later.
+            boolean acceptsLoss = searchedNanos >= watchNanos / 4 && !host.isReachable();
+            return pingCandidates(host, now, acceptsLoss) && isRecent;
         }
         return isRecent;
     }
@@ -212,7 +222,7 @@ final class Router {
     /**
      * Pings the host through the next few nodes that report a healthy link to it. Returns whether any ping was sent.
      */
-    private boolean pingCandidates(Host host, long now) {
+    private boolean pingCandidates(Host host, long now, boolean acceptsLoss) {
         Host[] all = hosts.all();
         int sent = 0;
         for (int tried = 0; tried < all.length && sent < CANDIDATES_PER_TICK; tried++) {
@@ -221,8 +231,9 @@ final class Router {
             if (candidate != host
                     && candidate.isCapable()
                     && firstHop != null
-                    && firstHop.canTakeOver(now)
-                    && reports.canRelay(candidate.id, host.id)) {
+                    && firstHop.isGoodEnough(now, acceptsLoss ? LOSSY_RELAY_PERCENT : PingHistory.HIGH_LOSS_PERCENT)
+                    && (reports.canRelay(candidate.id, host.id)
+                            || (acceptsLoss && reports.hasLink(candidate.id, host.id, LOSSY_RELAY_PERCENT)))) {
                 if (sent++ == 0) {
                     // Probe the direct links too, because one that has recovered is preferred to a relay.
                     prober.probe(host, now, ConnectivityMonitor.TICK_NANOS);

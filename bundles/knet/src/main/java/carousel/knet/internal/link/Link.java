@@ -217,7 +217,12 @@ public final class Link {
 
     /** Returns whether the link is healthy enough to carry the traffic of a failing path. */
     public boolean canTakeOver(long now) {
-        return isUsable() && !isAvoided && !isFailing(now) && pings.lossPercent() < PingHistory.HIGH_LOSS_PERCENT;
+        return isGoodEnough(now, PingHistory.HIGH_LOSS_PERCENT);
+    }
+
+    /** Returns whether the link works, and loses less than this percentage of its round trips. */
+    public boolean isGoodEnough(long now, int lossLimitPercent) {
+        return isUsable() && !isAvoided && !isFailing(now) && pings.lossPercent() < lossLimitPercent;
     }
 
     /** Returns whether the path drops large packets without reporting an error. */

@@ -14,6 +14,7 @@ public final class PingHistory {
     /** This many consecutive lost pings are an outage. They stop counting as packet loss once a response arrives. */
     private static final int OUTAGE_PINGS = 10;
 
+    private static final int RUNS_TO_BE_LOSSY = 2;
     private static final int RESPONSES_TO_WORK = 2;
     private static final int RESPONSES_TO_RECOVER = 10;
     private static final long MIN_TIMEOUT_NANOS = 80_000_000L;
@@ -85,7 +86,8 @@ public final class PingHistory {
             lostBefore++;
         }
         hasFailed |= lostBefore > 0;
-        if (lostBefore >= OUTAGE_PINGS) {
+        // On a path that keeps losing pings, a long run is a sign of heavy loss instead.
+        if (lostBefore >= OUTAGE_PINGS && lossRuns < RUNS_TO_BE_LOSSY) {
             answered |= ((1L << lostBefore) - 1) << (age + 1);
         }
         if (roundTripNanos > timeoutNanos()) {
@@ -136,7 +138,7 @@ public final class PingHistory {
 
     /** Returns whether the path keeps losing pings. A single outage, or pongs that are merely late, are not enough. */
     public boolean isLossy(long now) {
-        return lossRuns + (isOverdue(now) ? 1 : 0) >= 2;
+        return lossRuns + (isOverdue(now) ? 1 : 0) >= RUNS_TO_BE_LOSSY;
     }
 
     /** Returns whether the response to a ping is late and no newer ping was answered. */
