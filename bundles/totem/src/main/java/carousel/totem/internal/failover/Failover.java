@@ -71,8 +71,10 @@ public final class Failover {
     /** The start of the current period in which this node has run without a pause. */
     private long steadySinceNanos;
 
-    /** The sum of this node's pauses since the checks began, up to the token timeout. */
+    /** The sum of this node's pauses since the checks began. */
     private long pausedNanos;
+
+    private long longestPauseNanos;
 
     private RingNote published = RingNote.NONE;
 
@@ -187,7 +189,7 @@ public final class Failover {
             probePaths();
             scheduleCheck();
         } else if (!isMessageMissing && states.is(RingState.OPERATIONAL) && !context.waitingForTransition) {
-            quality.reset();
+            quality.visited();
         }
     }
 
@@ -204,6 +206,7 @@ public final class Failover {
             checkedNanos = context.loop.nanoTime();
             steadySinceNanos = checkedNanos;
             pausedNanos = 0;
+            longestPauseNanos = 0;
             timer.start(timing().checkNanos());
         }
     }
@@ -218,7 +221,8 @@ public final class Failover {
             steadySinceNanos = nowNanos; // this node was paused
         }
         long latenessNanos = Math.max(0, elapsedNanos - RELAXED_CHECK_FACTOR * timing().checkNanos());
-        pausedNanos = Math.min(pausedNanos + latenessNanos, timing().tokenNanos());
+        pausedNanos += latenessNanos;
+        longestPauseNanos = Math.max(longestPauseNanos, latenessNanos);
         quality.paused(latenessNanos);
         isTokenHeartbeat = mode.hasNoLegacyMember();
         quality.update(isStalled(), isMessageStuck, states.gathering().expectedMembers());
@@ -308,7 +312,10 @@ public final class Failover {
         boolean isAboutToInstall = states.is(RingState.RECOVERY)
                 && candidates.allMatch(id -> id == context.nodeId || (peers.isResponsive(id) && !detector.hasLeft(id)));
         boolean hasLostLease = states.leaseKeeper().lease().hasEnded(context.loop.nanoTime());
-        return !isAboutToInstall && detector.isIsolated(candidates, hasLostLease, pausedNanos);
+        // One long pause is no sign of overload, and it has already delayed the ping from which silence is measured.
+        long overloadNanos = pausedNanos - Math.max(0, longestPauseNanos - timing().steadyNanos());
+        return !isAboutToInstall
+                && detector.isIsolated(candidates, hasLostLease, Math.min(overloadNanos, timing().tokenNanos()));
     }
 
     private void leaveForItsPaths() {

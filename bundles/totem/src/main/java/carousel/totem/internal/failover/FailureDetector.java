@@ -123,9 +123,11 @@ final class FailureDetector {
     private boolean mayHaveEvictedThisNode(int nodeId, long pausedNanos) {
         Connectivity links = peers.links();
         long limitNanos = evictionNanos(nodeId);
+        // The member's silence timer has kept running while its report was delayed.
+        long reportedNanos = links.reportedUnansweredNanos(nodeId, context.nodeId) + links.noteDelayNanos(nodeId);
         return links.unansweredNanos(nodeId) >= limitNanos
                 && links.unansweredWallNanos(nodeId) >= limitNanos + pausedNanos
-                && links.noteAgeNanos(nodeId) >= limitNanos - links.reportedUnansweredNanos(nodeId, context.nodeId);
+                && links.noteAgeNanos(nodeId) >= limitNanos - reportedNanos;
     }
 
     /** Returns whether one of these nodes has formed a majority ring without this node (protocol rule U-4). */

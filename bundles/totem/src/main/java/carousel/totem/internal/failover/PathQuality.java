@@ -3,6 +3,8 @@ package carousel.totem.internal.failover;
 import carousel.api.knet.Connectivity;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Detects that this node's network paths block delivery, although they pass enough probes to prevent its eviction
@@ -17,6 +19,12 @@ final class PathQuality {
 
     /** Whether the ring has stalled or missed a message since it last delivered normally. */
     private boolean isBlocked;
+
+    private int deliveredWhenBlocked;
+    private boolean wasVisitedWhileBlocked;
+
+    /** When each path was last seen with heavy loss while delivery was blocked, by node id. */
+    private final Map<Integer, Long> lossyNanos = new HashMap<>();
 
     private boolean isMessageStuck;
     private boolean isBlamed;
@@ -36,6 +44,22 @@ final class PathQuality {
     void reset() {
         isBlocked = false;
         isBlamed = false;
+        wasVisitedWhileBlocked = false;
+        lossyNanos.clear();
+    }
+
+    /**
+     * Records a token visit at which no message is missing. Under heavy loss, the token can arrive once and be lost again
+     * before it reaches a waiting sender. Only a delivery or a whole rotation then ends the blocked period.
+     */
+    void visited() {
+        if (isBlocked
+                && (wasVisitedWhileBlocked
+                        || context.highDelivered != deliveredWhenBlocked
+                        || !peers.isMajority(peers.select(ring, this::wasJustLossy)))) {
+            reset();
+        }
+        wasVisitedWhileBlocked = isBlocked;
     }
 
     /** Leaves a pause of this node out of the time for which its paths are blamed, since the pause blocked the ring. */
@@ -53,7 +77,15 @@ final class PathQuality {
     void update(boolean isStalled, boolean isStuck, NodeSet candidates) {
         ring.setTo(candidates);
         isMessageStuck = isStuck;
+        if (!isBlocked) {
+            deliveredWhenBlocked = context.highDelivered;
+        }
         isBlocked |= isStalled || isStuck;
+        if (isBlamed) {
+            peers.select(ring, id -> peers.links().isLossy(id) && peers.hasHeavyLoss(id))
+                    .toList()
+                    .forEach(id -> lossyNanos.put(id, context.loop.nanoTime()));
+        }
         isBadNow = peers.isMajority(peers.select(ring, this::isBad));
         boolean wasBlamed = isBlamed;
         isBlamed = isBlocked
@@ -68,7 +100,8 @@ final class PathQuality {
     }
 
     private boolean isBad(int nodeId) {
-        return (peers.links().isSuspect(nodeId) || peers.isSlow(nodeId)) && !peers.hadPlannedOutage(nodeId);
+        return (peers.links().isSuspect(nodeId) || peers.isSlow(nodeId) || wasJustLossy(nodeId))
+                && !peers.hadPlannedOutage(nodeId);
     }
 
     /** Returns whether another member is silent for a third one with good paths too, which would block delivery by itself. */
@@ -112,7 +145,15 @@ final class PathQuality {
     /** Under heavy loss, some paths pass no pong at all. */
     private boolean isBroken(int nodeId) {
         return isLossyOrSlow(nodeId)
+                || wasJustLossy(nodeId)
                 || peers.links().unansweredNanos(nodeId) >= peers.timing().silenceNanos();
+    }
+
+    /** One pong or a new relay makes a lossy path look good for a moment, so the paths seldom all look bad together. */
+    private boolean wasJustLossy(int nodeId) {
+        Long seenNanos = lossyNanos.get(nodeId);
+        return seenNanos != null
+                && context.loop.nanoTime() - seenNanos < peers.timing().responsiveNanos();
     }
 
     /** Describes the bad paths for the log. */

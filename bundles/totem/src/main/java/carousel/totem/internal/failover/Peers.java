@@ -124,10 +124,11 @@ final class Peers {
     }
 
     boolean isHealthy(int nodeId) {
-        return isReachable(nodeId)
-                && isResponsive(nodeId)
-                && !isSlow(nodeId)
-                && links().lossPercent(nodeId) < MAX_HEALTHY_LOSS_PERCENT;
+        return isReachable(nodeId) && isResponsive(nodeId) && !isSlow(nodeId) && !hasHeavyLoss(nodeId);
+    }
+
+    boolean hasHeavyLoss(int nodeId) {
+        return links().lossPercent(nodeId) >= MAX_HEALTHY_LOSS_PERCENT;
     }
 
     /**

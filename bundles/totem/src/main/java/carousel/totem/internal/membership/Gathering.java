@@ -13,6 +13,8 @@ import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.Join;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Random;
 
 /**
@@ -38,6 +40,9 @@ public final class Gathering {
     private final NodeSet failed = new NodeSet();
     /** The nodes whose last join message listed the same candidates and failed nodes as this node does. */
     private final NodeSet consensus = new NodeSet();
+
+    /** The highest ring sequence in each candidate's join messages since the last ring was installed, by node id. */
+    private final Map<Integer, Long> newestJoinSequences = new HashMap<>();
 
     private final NodeSet theirProc = new NodeSet();
     private final NodeSet theirFailed = new NodeSet();
@@ -95,6 +100,7 @@ public final class Gathering {
         proc.setTo(context.newMembers);
         failed.clear();
         consensus.clear();
+        newestJoinSequences.clear();
         failedToReceive = false;
         context.statistics.continuousGather = 0;
     }
@@ -204,7 +210,8 @@ public final class Gathering {
         if (isLeave) {
             states.leaseKeeper().released(sender, ringSequence);
         }
-        if (!isToBeProcessed(sender, ringSequence)
+        if (isOutdatedAccusation(sender, ringSequence)
+                || !isToBeProcessed(sender, ringSequence)
                 || !states.failover().admitsJoin(sender, proc.contains(sender), theirProc, theirFailed)) {
             return;
         }
@@ -217,6 +224,9 @@ public final class Gathering {
             case COMMIT -> process(sender, isLeave, GatherReason.JOIN_IN_COMMIT);
             case RECOVERY -> process(sender, isLeave, GatherReason.JOIN_IN_RECOVERY);
         }
+        if (proc.contains(sender) && !isOvertaken(sender, ringSequence)) {
+            newestJoinSequences.put(sender, ringSequence);
+        }
     }
 
     private boolean isToBeProcessed(int sender, long ringSequence) {
@@ -226,7 +236,7 @@ public final class Gathering {
                 // Ignore a join message that lists this node as failed, or that a member sent before the current ring
                 // formed (protocol rule J-1).
                 !theirFailed.contains(context.nodeId) && !(isOld && context.members.contains(sender));
-            case GATHER -> !isOutdatedAccusation(sender, ringSequence);
+            case GATHER -> true;
             // Accept join messages only from members of the forming ring. One that was sent before that ring was
             // proposed must also name a new candidate or failure (protocol rules J-2, J-6).
             case COMMIT ->
@@ -237,14 +247,19 @@ public final class Gathering {
     }
 
     /**
-     * Returns whether a member's join message lists failed nodes but was sent before the current ring was installed,
-     * which makes that list out of date (protocol rule U-7).
+     * Returns whether a join message lists failed nodes, but its sender has committed another ring since, which makes
+     * that list out of date (protocol rule U-7).
      */
     private boolean isOutdatedAccusation(int sender, long ringSequence) {
+        boolean predatesRing = context.members.contains(sender)
+                && Long.compareUnsigned(ringSequence, context.installedRingId.sequence()) < 0;
         return states.failover().isEnabled()
                 && !theirFailed.isEmpty()
-                && context.members.contains(sender)
-                && Long.compareUnsigned(ringSequence, context.installedRingId.sequence()) < 0;
+                && (predatesRing || isOvertaken(sender, ringSequence));
+    }
+
+    private boolean isOvertaken(int sender, long ringSequence) {
+        return Long.compareUnsigned(ringSequence, newestJoinSequences.getOrDefault(sender, 0L)) < 0;
     }
 
     /**
