@@ -11,6 +11,10 @@ import carousel.itest.simulator.RunObserver;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;
 import carousel.itest.simulator.check.Violation;
+import carousel.totem.internal.wire.Header;
+import carousel.totem.internal.wire.Join;
+import carousel.totem.internal.wire.MessageType;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +37,11 @@ public final class FailoverChecker implements RunObserver {
     private List<Integer> majority = List.of();
     private long progressMillis;
 
+    /** Whether a join message has listed a failed node since all nodes were last in one ring. */
+    private boolean hasAccusation;
+
+    private boolean isTimeoutOfOtherSoftware;
+
     private FailoverChecker(Simulation simulation, LinkLayer layer, TotemSettings settings) {
         this.simulation = simulation;
         this.layer = layer;
@@ -46,6 +55,9 @@ public final class FailoverChecker implements RunObserver {
     public static void attach(Simulation simulation, LinkLayer layer, TotemSettings settings) {
         FailoverChecker checker = new FailoverChecker(simulation, layer, settings);
         simulation.addRunObserver(checker);
+        if (layer.isMixed()) {
+            simulation.observe(checker::sent);
+        }
         checker.tick();
     }
 
@@ -95,7 +107,7 @@ public final class FailoverChecker implements RunObserver {
 
     /** Checks W-1, and W-7 for the membership. */
     private void checkBlame(SimulatedNode node, String event, ConfigurationChange ring) {
-        if (history.canAffectHealthyNodes() || hasOtherSoftwareTimedOut()) {
+        if (history.canAffectHealthyNodes() || isTimeoutOfOtherSoftware) {
             return;
         }
         if (layer.olderNodes().contains(node.id()) && node.status().members().equals(List.of(node.id()))) {
@@ -116,13 +128,15 @@ public final class FailoverChecker implements RunObserver {
     }
 
     /**
-     * Daemons and release 0.3.0 remove a member at their first consensus timeout, even if several short pauses explain
-     * it. No other node can prevent that.
+     * Records who starts an eviction. Daemons and release 0.3.0 accuse a member at their first consensus timeout, even if
+     * several short pauses explain it. Totem then forms no ring with both nodes, whatever the others do.
      */
-    private boolean hasOtherSoftwareTimedOut() {
-        return simulation.nodes().stream()
-                .filter(node -> node.isRunning() && !layer.isCurrent(node.id()))
-                .anyMatch(node -> node.totem().statistics().getOrDefault(RingCounter.CONSENSUS_TIMEOUTS, 0L) > 0);
+    private void sent(int from, ByteBuffer datagram) {
+        if (!hasAccusation && Header.type(datagram, 0) == MessageType.JOIN && Join.failedEntries(datagram, 0) > 0) {
+            hasAccusation = true;
+            isTimeoutOfOtherSoftware = !layer.isCurrent(from)
+                    && simulation.node(from).totem().statistics().getOrDefault(RingCounter.CONSENSUS_TIMEOUTS, 0L) > 0;
+        }
     }
 
     /** Checks W-3. A node that starts or stops makes even daemons gather before the token timeout. */
@@ -152,6 +166,10 @@ public final class FailoverChecker implements RunObserver {
     private void tick() {
         simulation.afterMillis(TICK_MILLIS, this::tick);
         history.update();
+        if (hasAccusation && simulation.isOneView()) {
+            hasAccusation = false;
+            isTimeoutOfOtherSoftware = false;
+        }
         stragglers.removeIf(straggler -> !straggler.node().isRunning()
                 || !straggler.node().ring().equals(straggler.oldRing())
                 || !history.isIsolated(straggler.node(), straggler.newRing().members()));
