@@ -43,6 +43,19 @@ class VerifyIpcCommandTest {
         assertEquals(0, outcome.status(), outcome::toString);
     }
 
+    /** The recorded counter is 0, and the recording omits trailing zeros. */
+    @ParameterizedTest
+    @CsvSource({"06000000000000002a, 0", "05000000000000002a, 1"})
+    void comparesTheTypeOfACounterButNotItsValue(String typeAndValue, int status) throws IOException {
+        String header = "0200000000000000280200000000000001000000000000000400000000000000";
+        String json = Files.readString(RECORDINGS.resolve("api-cmap.json"));
+        assertTrue(json.contains(header + "06\""), "the recording has no counter");
+        Files.writeString(
+                directory.resolve("api-cmap.json"), json.replace(header + "06\"", header + typeAndValue + "\""));
+        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), directory.toString());
+        assertEquals(status, outcome.status(), outcome::toString);
+    }
+
     @Test
     void reportsMissingDirectory() {
         Outcome outcome = Outcome.of(

@@ -53,6 +53,13 @@ final class CmapScript extends Script implements Cmap {
     }
 
     @Override
+    Set<String> liveFields() {
+        boolean readsCounter = request().name().equals("REQ_GET")
+                && request().fields().text("key").startsWith("stats.");
+        return readsCounter ? Set.of("value") : Set.of();
+    }
+
+    @Override
     public CompletableFuture<CmapValue> get(CmapMap map, String key) {
         recordArgument("key", key);
         return outcome(answer -> {

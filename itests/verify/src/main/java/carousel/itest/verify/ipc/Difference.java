@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Reports that the IPC server behaves differently from the recorded daemon. The message names the record and the
@@ -38,8 +39,9 @@ final class Difference extends RuntimeException {
      * uninitialized bytes of failed responses.
      *
      * @param hasError whether the daemon sets the error field
+     * @param liveFields the fields whose content changes by itself, so that only their length is compared
      */
-    static void requireSameBytes(Message recorded, ByteBuffer own, boolean hasError) {
+    static void requireSameBytes(Message recorded, ByteBuffer own, boolean hasError, Set<String> liveFields) {
         ByteBuffer bytes = recorded.bytes();
         own.order(ByteOrder.nativeOrder());
         if (own.limit() < HEADER_BYTES) {
@@ -56,7 +58,7 @@ final class Difference extends RuntimeException {
             Layout layout = Layout.of(recorded.service(), recorded.name());
             Map<String, Object> ownFields = layout.read(own).all();
             layout.read(bytes).all().forEach((name, value) -> {
-                if (!layout.isHandle(name)) {
+                if (!layout.isHandle(name) && !liveFields.contains(name)) {
                     requireEqual(recorded, name, value, Objects.requireNonNull(ownFields.get(name)));
                 }
             });

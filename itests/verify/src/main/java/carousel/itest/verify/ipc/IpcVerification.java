@@ -139,7 +139,7 @@ public final class IpcVerification {
                     throw new Difference(event, "is not sent by Carousel");
                 }
                 Difference.requireSameBytes(
-                        event, client.events().get(events++), !EVENTS_WITHOUT_ERROR.contains(event.name()));
+                        event, client.events().get(events++), !EVENTS_WITHOUT_ERROR.contains(event.name()), Set.of());
             }
             if (client.events().size() - events > script.unreadEvents()) {
                 throw new Difference(
@@ -184,7 +184,8 @@ public final class IpcVerification {
             }
             if (response != null) {
                 ByteBuffer own = client.responses().get(0);
-                Difference.requireSameBytes(response, own, !ANSWERED_WITHOUT_ERROR.contains(message.name()));
+                Difference.requireSameBytes(
+                        response, own, !ANSWERED_WITHOUT_ERROR.contains(message.name()), script.liveFields());
                 if (Difference.error(response) == Difference.OK) {
                     learnHandles(response, own);
                 }

@@ -4,6 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.ipc.IpcService;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,11 @@ abstract class Script {
     /** Events that the daemon sent, too, but that its client did not read any more. */
     int unreadEvents() {
         return 0;
+    }
+
+    /** Returns the fields of the current request's response that need not have the recorded content. */
+    Set<String> liveFields() {
+        return Set.of();
     }
 
     /** A request follows. */
