@@ -14,7 +14,8 @@
     <!-- ClusterNode.install and ClusterNode.context return its types. -->
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId><version>8.0.0</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.runtime</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <!-- Applications get it through carousel.runtime, outside their compile scope. -->
+    <!-- Applications get these two through carousel.runtime, outside their compile scope. -->
+    <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.framework</artifactId><version>${project.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>org.apache.felix</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>

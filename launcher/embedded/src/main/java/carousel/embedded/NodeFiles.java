@@ -4,13 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.framework.ConfigurationText;
 import carousel.framework.ConfigurationText.Member;
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,25 +52,14 @@ final class NodeFiles {
                     other -> other.id() == self.id() || !Collections.disjoint(other.addresses(), self.addresses()));
             members.add(self);
         }
-        Path draft = Files.write(
-                directory.resolve("corosync.conf.new"),
-                settings.text(members, linkKeys).getBytes(UTF_8));
-        Files.move(draft, configuration(), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFiles.writeVolatile(
+                configuration(), settings.text(members, linkKeys).getBytes(UTF_8));
     }
 
     /** Stores a list so that it survives a power loss. A builder's list is not stored, so a later builder can change it. */
     void store(MemberList list) throws IOException {
         if (list.version() > 0) {
-            Path draft = Files.write(directory.resolve("members.new"), list.encode());
-            sync(draft, StandardOpenOption.WRITE);
-            Files.move(draft, directory.resolve("members"), StandardCopyOption.ATOMIC_MOVE);
-            sync(directory, StandardOpenOption.READ);
-        }
-    }
-
-    private static void sync(Path path, StandardOpenOption mode) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, mode)) {
-            channel.force(true);
+            AtomicFiles.writeDurable(directory.resolve("members"), list.encode());
         }
     }
 

@@ -1,9 +1,11 @@
 package carousel.launcher;
 
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -116,16 +118,15 @@ final class StateDirectory implements AutoCloseable {
 
     /** Writes a small file atomically. On a full disk, writes it to the {@link OverflowDirectory} and links to it. */
     void write(String name, String content) throws IOException {
-        Path next = path.resolve("." + name);
-        Files.deleteIfExists(next);
         try {
-            Files.writeString(next, content);
+            AtomicFiles.writeVolatile(path.resolve(name), content.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             LOGGER.debug("Cannot write {} to the state directory; using a temporary directory instead", name, e);
-            Files.deleteIfExists(next);
-            Files.createSymbolicLink(next, Files.writeString(overflow.path().resolve(name), content));
+            Path link = path.resolve("." + name);
+            Files.deleteIfExists(link);
+            Files.createSymbolicLink(link, Files.writeString(overflow.path().resolve(name), content));
+            Files.move(link, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         }
-        Files.move(next, path.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     /**

@@ -1,15 +1,13 @@
 package carousel.launcher;
 
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -79,11 +77,11 @@ final class StateMigration {
                 && current > 0
                 && Files.getLastModifiedTime(target).compareTo(Files.getLastModifiedTime(source)) > 0;
         if (!isSuperseded && Long.compareUnsigned(number(old), current) > 0) {
-            write(target, old);
+            AtomicFiles.writeDurable(target, old);
             LOG.info("Migrated the state file {} (value {}) to {}", source, Long.toUnsignedString(number(old)), target);
         }
         Files.createDirectories(to.resolve(MIGRATED));
-        write(record, old);
+        AtomicFiles.writeDurable(record, old);
     }
 
     /** Reads a state file. A missing or short file yields zeros, which is how the node interprets it too. */
@@ -99,14 +97,5 @@ final class StateMigration {
     private static long number(byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
         return bytes.length == Integer.BYTES ? Integer.toUnsignedLong(buffer.getInt()) : buffer.getLong();
-    }
-
-    private static void write(Path file, byte[] content) throws IOException {
-        Path next = file.resolveSibling(file.getFileName() + ".new");
-        Files.write(next, content);
-        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 }

@@ -87,7 +87,7 @@ class StateMigrationTest {
     @Test
     void retriesAfterAFailedWrite() throws IOException {
         writeVotes(from, 5);
-        Path obstacle = Files.createDirectory(to.resolve("ev_tracking.new"));
+        Path obstacle = Files.createDirectory(to.resolve(".ev_tracking.tmp"));
         assertThrows(IOException.class, () -> StateMigration.migrate(from, to));
 
         Files.delete(obstacle);

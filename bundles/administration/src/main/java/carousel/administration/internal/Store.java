@@ -2,16 +2,16 @@ package carousel.administration.internal;
 
 import carousel.administration.internal.Entry.Deployed;
 import carousel.api.os.FileErrors;
+import carousel.text.file.AtomicFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
@@ -56,11 +56,11 @@ final class Store {
     void save(List<Entry> entries) throws AdministrationException {
         try {
             // The file is compressed only because gzip adds a checksum.
-            try (OutputStream file = Files.newOutputStream(partOf(catalogue));
-                    OutputStream content = new GZIPOutputStream(file)) {
+            ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+            try (OutputStream content = new GZIPOutputStream(compressed)) {
                 content.write(Wire.array(Entry.encode(entries)));
             }
-            publish(catalogue);
+            AtomicFiles.writeDurable(catalogue, compressed.toByteArray());
         } catch (IOException e) {
             throw unusable(e);
         }
@@ -96,8 +96,7 @@ final class Store {
             throw new AdministrationException("the received jar does not match its checksum");
         }
         try {
-            Files.write(partOf(jar(digest)), content);
-            publish(jar(digest));
+            AtomicFiles.writeDurable(jar(digest), content);
         } catch (IOException e) {
             throw unusable(e);
         }
@@ -106,7 +105,7 @@ final class Store {
     /** Deletes all jars except those of the given bundles, including partial jars left by a full disk or a crash. */
     void retain(List<Deployed> bundles) throws AdministrationException {
         List<Path> wanted = bundles.stream().map(bundle -> jar(bundle.digest())).toList();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{jar,jar.part}")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{jar,jar.tmp,jar.part}")) {
             for (Path file : files) {
                 if (!wanted.contains(file)) {
                     Files.delete(file);
@@ -114,22 +113,6 @@ final class Store {
             }
         } catch (IOException e) {
             throw unusable(e);
-        }
-    }
-
-    private static Path partOf(Path file) {
-        return file.resolveSibling(file.getFileName() + ".part");
-    }
-
-    private void publish(Path file) throws IOException {
-        force(partOf(file));
-        Files.move(partOf(file), file, StandardCopyOption.ATOMIC_MOVE);
-        force(directory);
-    }
-
-    private static void force(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file)) {
-            channel.force(true);
         }
     }
 

@@ -117,8 +117,8 @@ class RolloutTest extends ThreeNodes {
 
     @Test
     void rejectsChangeWhenDiskIsNotWritable() throws Exception {
-        Files.createDirectory(directory.resolve("node2/catalogue.part"));
-        assertTakenBack(deploy(1, "2"), "", directory.resolve("node2") + " cannot be used: Is a directory", "");
+        Files.createDirectory(directory.resolve("node2/.catalogue.tmp"));
+        assertTakenBack(deploy(1, "2"), "", directory.resolve("node2") + " cannot be used: File exists", "");
     }
 
     @Test

@@ -58,7 +58,7 @@ class SharedSettingsTest extends ThreeNodes {
 
     @Test
     void reportsNodeThatCannotSave() throws Exception {
-        Files.createDirectory(directory.resolve("node2/catalogue.part"));
+        Files.createDirectory(directory.resolve("node2/.catalogue.tmp"));
         assertEquals(
                 List.of(true, false, true),
                 set(1, Map.of("a", "1")).replies().values().stream()

@@ -1,20 +1,16 @@
 package carousel.cluster.internal;
 
 import carousel.api.os.FileErrors;
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The real file system. */
@@ -39,22 +35,9 @@ final class LocalDisk implements Disk {
 
     @Override
     public void write(Path file, Bytes content, String mode) throws ClusterException {
-        Path temporary = file.resolveSibling("." + file.getFileName() + ".tmp");
         try {
             Files.createDirectories(directory(file));
-            Files.deleteIfExists(temporary);
-            try (FileChannel channel = FileChannel.open(
-                    temporary,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(NodeStore.PRIVATE)))) {
-                Channels.newOutputStream(channel).write(content.array());
-                setAccess(temporary, file, mode);
-                channel.force(true);
-                Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(temporary);
-            }
-            syncDirectory(file);
+            AtomicFiles.writePrivate(file, content.array(), temporary -> setAccess(temporary, file, mode));
         } catch (IOException e) {
             throw failure("write", file, e);
         }
@@ -75,9 +58,7 @@ final class LocalDisk implements Disk {
     @Override
     public void delete(Path file) throws ClusterException {
         try {
-            if (Files.deleteIfExists(file)) {
-                syncDirectory(file);
-            }
+            AtomicFiles.deleteDurable(file);
         } catch (IOException e) {
             throw failure("delete", file, e);
         }
@@ -85,12 +66,6 @@ final class LocalDisk implements Disk {
 
     private static Path directory(Path file) {
         return Objects.requireNonNull(file.toAbsolutePath().getParent());
-    }
-
-    private static void syncDirectory(Path file) throws IOException {
-        try (FileChannel directory = FileChannel.open(directory(file))) {
-            directory.force(true);
-        }
     }
 
     static ClusterException failure(String action, Path file, IOException cause) {

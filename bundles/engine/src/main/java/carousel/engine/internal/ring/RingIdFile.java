@@ -2,16 +2,16 @@ package carousel.engine.internal.ring;
 
 import carousel.api.os.FileErrors;
 import carousel.api.totem.RingStore;
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -51,7 +51,6 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     private static final long STORE_WAIT_MILLIS = 200;
 
     private final Path file;
-    private final Path newFile;
     private final long closeTimeoutSeconds;
     private final long storeWaitMillis;
     private final ExecutorService writer;
@@ -87,7 +86,6 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         this.closeTimeoutSeconds = closeTimeoutSeconds;
         String name = "ringid_" + Integer.toUnsignedString(nodeId);
         file = stateDirectory.resolve(name);
-        newFile = stateDirectory.resolve(name + ".new");
     }
 
     @Override
@@ -181,24 +179,18 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         } catch (IOException e) {
             LOG.debug(
                     "Cannot overwrite {} in place, so it is replaced with a new file: {}", file, FileErrors.reason(e));
-            replace(bytes);
+            replace(bytes.array());
         }
         durable = ringSequence;
     }
 
-    private void replace(ByteBuffer bytes) throws IOException {
-        String step = "create";
+    private void replace(byte[] bytes) throws IOException {
         try {
-            Files.deleteIfExists(newFile);
-            Files.createFile(
-                    newFile, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            step = "write";
-            writeAndSync(newFile, bytes);
-            Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-                directory.force(true);
-            }
+            AtomicFiles.writePrivate(file, bytes);
         } catch (IOException e) {
+            // Corosync has two messages. A failed write names no file, and a failed rename names two.
+            String step =
+                    e instanceof FileSystemException failure && failure.getOtherFile() == null ? "create" : "write";
             throw new IOException("Couldn't " + step + " ringid file '" + file + "': " + FileErrors.reason(e), e);
         }
     }

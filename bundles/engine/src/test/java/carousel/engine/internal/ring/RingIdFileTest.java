@@ -61,7 +61,7 @@ class RingIdFileTest {
 
     @Test
     void ignoresLeftoverTemporaryFile() throws IOException {
-        Files.write(directory.resolve("ringid_3.new"), new byte[] {1});
+        Files.write(directory.resolve(".ringid_3.tmp"), new byte[] {1});
         RingIdFile file = newFile();
         file.store(5);
         file.close();
@@ -124,7 +124,7 @@ class RingIdFileTest {
         RingIdFile file = newFile();
         file.load();
         Path link = Files.createLink(directory.resolve("link"), directory.resolve("ringid_3"));
-        Files.createDirectories(directory.resolve("ringid_3.new/obstacle"));
+        Files.createDirectories(directory.resolve(".ringid_3.tmp/obstacle"));
         file.store(5000);
         file.close();
         assertEquals(5000, onDisk());

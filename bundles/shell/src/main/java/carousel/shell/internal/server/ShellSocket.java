@@ -1,5 +1,6 @@
 package carousel.shell.internal.server;
 
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -8,7 +9,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
@@ -112,19 +112,15 @@ final class ShellSocket implements AutoCloseable {
     }
 
     private static void writeAddress(Path address, Path socket) throws IOException {
-        Path next = address.resolveSibling(ADDRESS_NAME + ".new");
         try {
-            Files.writeString(next, socket.toString());
+            AtomicFiles.writeVolatile(address, socket.toString().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             if (!socket.equals(address.resolveSibling(SOCKET_NAME))) {
                 throw e;
             }
             // The disk is full. Without the address file, clients use shell.sock in the state directory.
-            next.toFile().delete();
             Files.deleteIfExists(address);
-            return;
         }
-        Files.move(next, address, StandardCopyOption.ATOMIC_MOVE);
     }
 
     ServerSocketChannel channel() {

@@ -1,12 +1,12 @@
 package carousel.service.notify.internal;
 
 import carousel.api.os.FileErrors;
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -63,16 +63,8 @@ final class EngineBoots implements IntSupplier {
     }
 
     private void write() {
-        Path unfinished = file.resolveSibling(FILE_NAME + ".new");
         try {
-            Files.writeString(
-                    unfinished,
-                    boots + "\n",
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.SYNC);
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFiles.writeDurable(file, (boots + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             LOG.warn(
                     "Cannot write {}: {}. SNMP managers may discard traps after the next restart.",

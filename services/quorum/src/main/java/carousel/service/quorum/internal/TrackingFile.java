@@ -1,13 +1,13 @@
 package carousel.service.quorum.internal;
 
 import carousel.api.process.DaemonThreads;
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -67,10 +67,9 @@ final class TrackingFile {
         try {
             if (Files.isRegularFile(file) && Files.isWritable(file)) {
                 // Overwriting in place needs no free block, so it works on a full disk.
-                Files.write(file, bytes, StandardOpenOption.WRITE);
+                Files.write(file, bytes, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
             } else {
-                Path newFile = Files.write(file.resolveSibling("ev_tracking.new"), bytes);
-                Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                AtomicFiles.writeDurable(file, bytes);
             }
         } catch (IOException e) {
             LOG.warn("Unable to update ev_tracking_barrier on disk data!!! {}", e.toString());

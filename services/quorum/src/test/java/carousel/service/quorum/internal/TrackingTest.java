@@ -52,7 +52,7 @@ class TrackingTest {
     void updatesAnExistingFileWithoutCreatingAnother() throws IOException {
         TrackingFile tracking = new TrackingFile(state, Runnable::run);
         tracking.store(3);
-        Files.createDirectory(state.resolve("ev_tracking.new"));
+        Files.createDirectory(state.resolve(".ev_tracking.tmp"));
         tracking.store(5);
         assertEquals(5, tracking.load());
     }

@@ -446,7 +446,7 @@ class RealProcessesTest {
     @Test
     void unchangedFilesAreNotWrittenAgain() throws IOException {
         // A directory in the place of the temporary file makes every write fail, as a full disk does.
-        for (String name : List.of(".guard.sh.new", ".carousel-sam-client.jar.new")) {
+        for (String name : List.of("..guard.sh.tmp", "..carousel-sam-client.jar.tmp")) {
             Files.createDirectory(host.directory().resolve(name));
         }
         assertEquals(host.directory(), new LocalHost(host.directory(), directory).directory());

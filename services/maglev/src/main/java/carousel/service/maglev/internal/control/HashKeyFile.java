@@ -1,12 +1,12 @@
 package carousel.service.maglev.internal.control;
 
 import carousel.api.os.FileErrors;
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -73,13 +73,8 @@ final class HashKeyFile {
     }
 
     private void write(String key) {
-        Path newFile = file.resolveSibling(NAME + ".new");
         try {
-            Files.deleteIfExists(newFile);
-            Files.createFile(
-                    newFile, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            Files.writeString(newFile, key + "\n");
-            Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            AtomicFiles.writePrivate(file, (key + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             LOG.warn(
                     "The hash key file {} cannot be written, so existing connections may move to other backends when"

@@ -1,9 +1,9 @@
 package carousel.service.sam.internal.host;
 
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 
 /** Writes the files that applications and guards read. */
@@ -18,8 +18,6 @@ public final class StateFiles {
         if (Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), content)) {
             return;
         }
-        Path next = file.resolveSibling(file.getFileName() + ".new");
-        Files.write(next, content);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFiles.writeVolatile(file, content);
     }
 }

@@ -1,23 +1,20 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.process.DaemonThreads;
+import carousel.text.file.AtomicFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.concurrent.CompletableFuture;
 
 /** Stores the highest fencing token as a decimal number. The file exists only after a large ring sequence number. */
 public final class TokenFile implements TokenStore {
-    private final Path directory;
     private final Path file;
 
     /** Uses a file in the supervisor's directory. Its name starts with a dot, unlike that of an application. */
     public TokenFile(Path directory) {
-        this.directory = directory;
         file = directory.resolve(".fencing-token");
     }
 
@@ -46,7 +43,7 @@ public final class TokenFile implements TokenStore {
         CompletableFuture<Void> written = new CompletableFuture<>();
         Runnable task = () -> {
             try {
-                replace(token);
+                AtomicFiles.writeDurable(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
                 written.complete(null);
             } catch (IOException e) {
                 written.completeExceptionally(e);
@@ -54,19 +51,5 @@ public final class TokenFile implements TokenStore {
         };
         DaemonThreads.named("carousel-sam-token").newThread(task).start();
         return written;
-    }
-
-    private void replace(long token) throws IOException {
-        Path next = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(next, token + "\n");
-        force(next);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        force(directory);
-    }
-
-    private static void force(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
-            channel.force(true);
-        }
     }
 }

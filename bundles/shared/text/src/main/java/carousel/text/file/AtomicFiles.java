@@ -1,0 +1,94 @@
+package carousel.text.file;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+
+/**
+ * Replaces a file so that readers see either its old or its new content. The content goes to {@code .NAME.tmp} in the
+ * same directory, which is then renamed. All methods block, and only one thread may write a given file at a time.
+ */
+public final class AtomicFiles {
+    /** Sets the owner or the permissions of a new file before it gets its final name. */
+    public interface Access {
+        void apply(Path temporary) throws IOException;
+    }
+
+    private static final Access UNCHANGED = temporary -> {};
+
+    private AtomicFiles() {}
+
+    /** Replaces a file, and returns when the new content would survive a power loss. */
+    public static void writeDurable(Path file, byte[] content) throws IOException {
+        replace(file, content, true, UNCHANGED);
+    }
+
+    /** Replaces a file like {@link #writeDurable}, with one that only its owner can read. */
+    public static void writePrivate(Path file, byte[] content) throws IOException {
+        writePrivate(file, content, UNCHANGED);
+    }
+
+    /** Replaces a file like {@link #writeDurable}. Only its owner can read it, unless {@code access} changes that. */
+    public static void writePrivate(Path file, byte[] content, Access access) throws IOException {
+        replace(
+                file,
+                content,
+                true,
+                access,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    /** Replaces a file without waiting for the disk. Use it only for a file that is written again at each start. */
+    public static void writeVolatile(Path file, byte[] content) throws IOException {
+        replace(file, content, false, UNCHANGED);
+    }
+
+    /** Deletes a file if it exists, and returns when the deletion would survive a power loss. */
+    public static void deleteDurable(Path file) throws IOException {
+        if (Files.deleteIfExists(file)) {
+            syncDirectoryOf(file);
+        }
+    }
+
+    private static void replace(
+            Path file, byte[] content, boolean isDurable, Access access, FileAttribute<?>... attributes)
+            throws IOException {
+        Path temporary = file.resolveSibling("." + file.getFileName() + ".tmp");
+        // A file that a crash has left behind may have other permissions.
+        if (!Files.isDirectory(temporary, LinkOption.NOFOLLOW_LINKS)) {
+            Files.deleteIfExists(temporary);
+        }
+        Files.createFile(temporary, attributes);
+        try {
+            Files.write(temporary, content, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+            access.apply(temporary);
+            if (isDurable) {
+                sync(temporary);
+            }
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            temporary.toFile().delete(); // Unlike Files.delete, this cannot hide the original failure.
+            throw e;
+        }
+        if (isDurable) {
+            syncDirectoryOf(file);
+        }
+    }
+
+    private static void syncDirectoryOf(Path file) throws IOException {
+        sync(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Replaces files atomically. */
+@NullMarked
+package carousel.text.file;
+
+import org.jspecify.annotations.NullMarked;
