@@ -1,5 +1,6 @@
 package carousel.text;
 
+import carousel.text.value.Booleans;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,8 +9,8 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.InvalidPropertiesFormatException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -104,15 +105,11 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
      */
     public static boolean flag(Map<String, String> texts, String key, boolean defaultValue, Consumer<String> problems) {
         String text = texts.getOrDefault(key, "");
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "true", "yes", "on", "1" -> true;
-            case "false", "no", "off", "0" -> false;
-            case "" -> defaultValue;
-            default -> {
-                problems.accept(key + " is \"" + text + "\", expected true or false");
-                yield defaultValue;
-            }
-        };
+        Optional<Boolean> value = Booleans.parse(text);
+        if (value.isEmpty() && !text.isEmpty()) {
+            problems.accept(key + " is \"" + text + "\", expected true or false");
+        }
+        return value.orElse(defaultValue);
     }
 
     /**

@@ -87,6 +87,7 @@ final class KeyReader {
         return names;
     }
 
+    /** Returns a boolean in its replicated form. {@link MapKeys#replicated} converts the other spellings to it. */
     boolean flag(String key, boolean defaultValue) throws InvalidConfigurationException {
         String text = text(key, defaultValue ? "yes" : "no");
         if (text.equals("yes") || text.equals("no")) {

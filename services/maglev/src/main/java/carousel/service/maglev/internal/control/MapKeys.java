@@ -2,6 +2,7 @@ package carousel.service.maglev.internal.control;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
+import carousel.text.value.Booleans;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,6 +33,10 @@ final class MapKeys {
     private static final Pattern FALLBACK_KEY = Pattern.compile("(pool\\.[^.]+\\.)fallback");
     private static final Pattern REPLICATED_FALLBACK_KEY = Pattern.compile("(pool\\.[^.]+\\.)" + REPLICATED_FALLBACK);
 
+    /** The keys that {@link KeyReader#flag} reads. Release 0.3.0 accepts only {@code yes} and {@code no} for them. */
+    private static final Pattern BOOLEAN_KEY = Pattern.compile(
+            "persistent|check\\.[^.]+\\.verify|vip\\.[^.]+\\.(conn|frag)|floating\\.[^.]+\\.preempt|pool\\.[^.]+\\.snat");
+
     private final Icmap map;
 
     MapKeys(Icmap map) {
@@ -57,7 +62,7 @@ final class MapKeys {
         return replicated(keys);
     }
 
-    /** Selects the {@code maglev.*} keys that nodes replicate, and converts them to the names used on the wire. */
+    /** Selects the {@code maglev.*} keys that nodes replicate, and converts them to the form used on the wire. */
     static SortedMap<String, String> replicated(Map<String, String> all) {
         SortedMap<String, String> keys = new TreeMap<>();
         all.forEach((key, value) -> {
@@ -68,6 +73,10 @@ final class MapKeys {
             Matcher fallback = FALLBACK_KEY.matcher(name);
             if (fallback.matches()) {
                 keys.put(fallback.group(1) + REPLICATED_FALLBACK, value); // overrides the deprecated key
+            } else if (BOOLEAN_KEY.matcher(name).matches()) {
+                keys.put(
+                        name,
+                        Booleans.parse(value).map(isSet -> isSet ? "yes" : "no").orElse(value));
             } else {
                 keys.putIfAbsent(name, value);
             }

@@ -4,6 +4,7 @@ import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
+import carousel.text.value.Booleans;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -348,7 +349,10 @@ public final class ApplicationKeys {
     }
 
     private boolean flag(String key) {
-        return choice(key, "no", "yes", "no").equals("yes");
+        String value = keys.getOrDefault(key, "no");
+        return Booleans.parse(value)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("its " + key + " is " + value + ", expected yes or no"));
     }
 
     private String choice(String key, String defaultValue, String... allowed) {

@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.config.ApplicationKeys.JavaCommand;
+import carousel.text.value.Booleans;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,7 +56,8 @@ public final class ConfigurationSection {
     /** Returns whether any application is meant to be a singleton, even if its settings are rejected. */
     public static boolean requestsSingleton(ClusterConfiguration configuration) {
         return sections(configuration.keys()).values().stream()
-                .anyMatch(keys -> !keys.getOrDefault("singleton", "no").equals("no"));
+                .anyMatch(keys ->
+                        Booleans.parse(keys.getOrDefault("singleton", "no")).orElse(true));
     }
 
     private static SortedMap<Integer, Map<String, String>> sections(SortedMap<String, String> keys) {

@@ -31,6 +31,13 @@ class ApplicationKeysTest {
         assertEquals(Application.of("app", List.of("program")), parse());
     }
 
+    @ParameterizedTest
+    @CsvSource({"Yes, true", "on, true", "TRUE, true", "1, true", "No, false", "OFF, false", "false, false", "0, false"
+    })
+    void acceptsEverySpellingOfABoolean(String text, boolean expected) {
+        assertEquals(expected, parse("singleton", text).isSingleton());
+    }
+
     @Test
     void roundTripsAllKeys() {
         Application application = parse(
@@ -79,7 +86,7 @@ class ApplicationKeysTest {
                 "environment.A=B | C | its environment has a variable named \"A=...\", expected a non-empty name without =",
                 "interval | 100 | interval has no effect with health: alive; set a health check or remove interval",
                 "recovery | never | its recovery is never, expected restart or quit",
-                "quorum | 1 | its quorum is 1, expected yes or no",
+                "quorum | 2 | its quorum is 2, expected yes or no",
                 "warn_signal | SIGTERM | its warn_signal is SIGTERM, expected one of ABRT, ALRM, HUP, INT, KILL, PWR, QUIT, TERM, USR1, USR2, WINCH",
                 "restart_limit | -1 | its restart_limit is -1, expected a number from 0 to 2147483647",
                 "final_statuses | 256 | its final_statuses is 256, expected a number from 0 to 255",

@@ -3,10 +3,10 @@ package carousel.service.satellite.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.satellite.link.LinkSockets;
+import carousel.text.value.Booleans;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -92,11 +92,9 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSett
 
     private static RebalanceSettings readRebalance(Section section) {
         String enabled = Objects.requireNonNullElse(section.text("rebalance"), "yes");
-        boolean isEnabled = switch (enabled.toLowerCase(Locale.ROOT)) {
-            case "yes", "on" -> true;
-            case "no", "off" -> false;
-            default -> throw new IllegalArgumentException("rebalance is \"" + enabled + "\", expected yes or no");
-        };
+        boolean isEnabled = Booleans.parse(enabled)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("rebalance is \"" + enabled + "\", expected yes or no"));
         RebalanceSettings defaults = RebalanceSettings.DEFAULT;
         return new RebalanceSettings(
                 isEnabled,

@@ -64,8 +64,9 @@ class KeysPageTest {
         assertEquals(
                 SatelliteSettings.of(new TreeMap<>(), Set.of()),
                 SatelliteSettings.of(new TreeMap<>(Map.of(key, row.getValue())), Set.of()));
-        SatelliteSettings invalid = SatelliteSettings.of(new TreeMap<>(Map.of(key, "0")), Set.of());
-        assertTrue(invalid.problems().toString().contains(key + " is \"0\", expected"));
+        String value = row.getKey().equals("rebalance") ? "2" : "0";
+        SatelliteSettings invalid = SatelliteSettings.of(new TreeMap<>(Map.of(key, value)), Set.of());
+        assertTrue(invalid.problems().toString().contains(key + " is \"" + value + "\", expected"));
         assertFalse(invalid.rebalance().isEnabled());
     }
 }

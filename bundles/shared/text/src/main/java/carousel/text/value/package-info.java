@@ -1,0 +1,5 @@
+/** Parses the values of Carousel's own settings. */
+@NullMarked
+package carousel.text.value;
+
+import org.jspecify.annotations.NullMarked;
