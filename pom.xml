@@ -293,6 +293,31 @@
       </build>
     </profile>
     <profile>
+      <!-- Deletes the classes that cnf/compiler has compiled without its checks, because Maven would consider them up to date. -->
+      <id>recheck</id>
+      <activation>
+        <file><exists>target/unchecked</exists></file>
+        <property><name>carousel.unchecked</name><value>!true</value></property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId>
+            <executions><execution><id>unchecked</id><phase>initialize</phase><goals><goal>clean</goal></goals>
+              <configuration>
+                <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                <filesets>
+                  <fileset><directory>${project.build.outputDirectory}</directory></fileset>
+                  <fileset><directory>${project.build.testOutputDirectory}</directory></fileset>
+                  <fileset><directory>${project.build.directory}</directory><includes><include>unchecked</include></includes></fileset>
+                </filesets>
+              </configuration>
+            </execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Compares the plain jars for users with those of earlier releases; cnf/pom.xml does it for bundles. cnf/checks/check-api runs both. -->
       <id>baseline</id>
       <build>
