@@ -43,11 +43,12 @@ unlock_build() {
 # Runs Maven with its output in a file, shows the modules as they go by, and on failure what Maven says of it.
 run_maven() {
     find_tools
+    select_reactor
     log=$instances/build.log
     result=$instances/build.status
     {
         status=0
-        (cd "$root" && "$maven" -B --color=never "$@" 2>&1 9>&-) || status=$?
+        (cd "$root" && "$maven" -B --color=never -f "$reactor_pom" "$@" 2>&1 9>&-) || status=$?
         echo "$status" > "$result"
     } | tee "$log" | while IFS= read -r line; do
         case $line in
@@ -83,7 +84,7 @@ explain_resolution() {
     # in a shell of its own: where this fails, what Maven said is still to be told
     (
         log=$instances/explain.log
-        (cd "$root" && "$maven" -B -q package -Dmaven.test.skip=true -Dspotless.check.skip=true -pl launcher/distributor -am) > "$log" 2>&1
+        (cd "$root" && "$maven" -B -q -f "$reactor_pom" package -Dmaven.test.skip=true -Dspotless.check.skip=true -Dcarousel.unchecked=true -pl launcher/distributor -am) > "$log" 2>&1
     ) || return 0
     status=0
     find_java java
@@ -113,8 +114,8 @@ build_module() {
             echo "building Carousel; the first build takes a few minutes and downloads up to 150 MB, later builds take seconds" >&2
         begin=$instances/build.begin
         echo "$root" > "$begin"
-        # Tests and style are the matter of "test".
-        run_maven package -Dmaven.test.skip=true -Dspotless.check.skip=true -pl "$module" -am
+        # "./carousel test" runs the tests, the formatter and the linters.
+        run_maven package -Dmaven.test.skip=true -Dspotless.check.skip=true -Dcarousel.unchecked=true -pl "$module" -am
         mv -f "$begin" "$stamp"
     fi
     unlock_build

@@ -65,6 +65,7 @@ new_distribution() {
     [ ! -e "$folder" ] || fail 1 "the distribution \"$1\" already exists: $folder"
     mkdir "$folder"
     sed "s/NAME/$1/g" "$distributions/template/pom.xml.in" > "$folder/pom.xml"
+    update_parent_version "$folder/pom.xml"
     sed "s/NAME/$1/g" "$distributions/template/distribution.bndrun" > "$folder/node.bndrun"
     sed "s#^\( *\)<module>launcher/distributions/full</module>#&\\
 \1<module>launcher/distributions/$1</module>#" "$root/pom.xml" > "$root/pom.xml.new"

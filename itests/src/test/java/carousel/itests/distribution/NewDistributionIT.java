@@ -62,6 +62,11 @@ class NewDistributionIT {
         assertTrue(description.contains("\n#"), "with comments");
         assertFalse(description.contains("NAME"), description);
         assertTrue(Files.readString(directory.resolve("pom.xml")).contains("carousel.distribution.lean"));
+        String version = Files.readAllLines(clone.resolve("pom.xml")).stream()
+                .filter(line -> line.startsWith("  <version>"))
+                .findFirst()
+                .orElseThrow();
+        assertTrue(Files.readString(directory.resolve("pom.xml")).contains(version.strip() + "</parent>"));
         List<String> modules = Files.readAllLines(clone.resolve("pom.xml")).stream()
                 .filter(line -> line.contains("<module>launcher/distributions/lean</module>"))
                 .toList();
