@@ -40,6 +40,7 @@ public final class FailoverChecker implements RunObserver {
     /** Whether a join message has listed a failed node since all nodes were last in one ring. */
     private boolean hasAccusation;
 
+    /** Whether the first such message came from a daemon or an older node that has had a consensus timeout. */
     private boolean isTimeoutOfOtherSoftware;
 
     private FailoverChecker(Simulation simulation, LinkLayer layer, TotemSettings settings) {
@@ -128,8 +129,8 @@ public final class FailoverChecker implements RunObserver {
     }
 
     /**
-     * Records who starts an eviction. Daemons and release 0.3.0 accuse a member at their first consensus timeout, even if
-     * several short pauses explain it. Totem then forms no ring with both nodes, whatever the others do.
+     * Records which node starts an eviction. Daemons and release 0.3.0 accuse a member at their first consensus
+     * timeout, even if several short pauses explain it. Totem then forms no ring with both nodes.
      */
     private void sent(int from, ByteBuffer datagram) {
         if (!hasAccusation && Header.type(datagram, 0) == MessageType.JOIN && Join.failedEntries(datagram, 0) > 0) {

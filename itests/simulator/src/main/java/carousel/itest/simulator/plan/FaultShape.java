@@ -25,10 +25,10 @@ public enum FaultShape {
     LOSSY(4500, RingChanges.ANY),
     LOSSY_BULK(4500, RingChanges.ANY),
     SLOW(6000, RingChanges.ANY),
-    // The second victim cannot be evicted before a lease of its own has ended.
-    IN_GATHER(8500, RingChanges.ANY),
-    IN_COMMIT(8500, RingChanges.ANY),
-    IN_RECOVERY(8500, RingChanges.ANY),
+    // The second victim cannot be evicted before a lease of its own has ended. Two leases take 7654 ms.
+    IN_GATHER(8000, RingChanges.ANY),
+    IN_COMMIT(8000, RingChanges.ANY),
+    IN_RECOVERY(8000, RingChanges.ANY),
     PAUSE(3000, RingChanges.NONE),
     STUTTER(3000, RingChanges.NONE),
     LONG_PAUSE(4500, RingChanges.ANY),
