@@ -19,8 +19,8 @@ final class Router {
     private static final int CANDIDATES_PER_TICK = 3;
 
     /**
-     * The loss of round trips from which a link is never used for relaying. A network that loses 5 % of its packets loses
-     * 10 % of its round trips on average, and a sample of 32 often shows twice as much.
+     * A link that loses this percentage of its round trips is never used for relaying. With 5 % packet loss, the
+     * average is 10 %, and a sample of 32 pings can show twice as much.
      */
     private static final int LOSSY_RELAY_PERCENT = 30;
 
@@ -78,8 +78,7 @@ final class Router {
             if (firstHop != null && relay.isInUse()) {
                 control.pingThrough(firstHop, host, now, true);
             }
-            // A lossy relay is better than no path, but it must not win against a clean one that answers a little
-            // later.
+            // Search for a relay without loss first. After half a token timeout, a lossy one is better than no path.
             boolean acceptsLoss = searchedNanos >= watchNanos / 4 && !host.isReachable();
             return pingCandidates(host, now, acceptsLoss) && isRecent;
         }
@@ -221,6 +220,8 @@ final class Router {
 
     /**
      * Pings the host through the next few nodes that report a healthy link to it. Returns whether any ping was sent.
+     *
+     * @param acceptsLoss whether links with less than {@link #LOSSY_RELAY_PERCENT} loss are tried too
      */
     private boolean pingCandidates(Host host, long now, boolean acceptsLoss) {
         Host[] all = hosts.all();
@@ -231,7 +232,8 @@ final class Router {
             if (candidate != host
                     && candidate.isCapable()
                     && firstHop != null
-                    && firstHop.isGoodEnough(now, acceptsLoss ? LOSSY_RELAY_PERCENT : PingHistory.HIGH_LOSS_PERCENT)
+                    && firstHop.worksWithLossBelow(
+                            now, acceptsLoss ? LOSSY_RELAY_PERCENT : PingHistory.HIGH_LOSS_PERCENT)
                     && (reports.canRelay(candidate.id, host.id)
                             || (acceptsLoss && reports.hasLink(candidate.id, host.id, LOSSY_RELAY_PERCENT)))) {
                 if (sent++ == 0) {

@@ -217,11 +217,11 @@ public final class Link {
 
     /** Returns whether the link is healthy enough to carry the traffic of a failing path. */
     public boolean canTakeOver(long now) {
-        return isGoodEnough(now, PingHistory.HIGH_LOSS_PERCENT);
+        return worksWithLossBelow(now, PingHistory.HIGH_LOSS_PERCENT);
     }
 
     /** Returns whether the link works, and loses less than this percentage of its round trips. */
-    public boolean isGoodEnough(long now, int lossLimitPercent) {
+    public boolean worksWithLossBelow(long now, int lossLimitPercent) {
         return isUsable() && !isAvoided && !isFailing(now) && pings.lossPercent() < lossLimitPercent;
     }
 
