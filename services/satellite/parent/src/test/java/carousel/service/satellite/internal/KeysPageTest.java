@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the table of keys in docs/satellites.md against the parser. */
@@ -55,6 +56,15 @@ class KeysPageTest {
 
     static Stream<Map.Entry<String, String>> rebalancingRows() throws IOException {
         return ManualPage.defaults("satellites.md", "### Automatic rebalancing").entrySet().stream();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRUE, true", "1, true", "False, false", "0, false"})
+    void rebalanceAcceptsTheDocumentedBooleans(String text, boolean expected) {
+        SatelliteSettings settings =
+                SatelliteSettings.of(new TreeMap<>(Map.of("satellites.rebalance", text)), Set.of());
+        assertTrue(settings.problems().isEmpty(), settings.problems()::toString);
+        assertEquals(expected, settings.rebalance().isEnabled());
     }
 
     @ParameterizedTest
