@@ -5,7 +5,6 @@
   <parent><groupId>carousel</groupId><artifactId>carousel.distributions</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>carousel.distribution.of-0-1-0</artifactId>
   <packaging>pom</packaging>
-  <!-- The list of bundles is made anew whenever node.bndrun changes: nobody has to keep it. -->
   <properties><distribution.name>of-0-1-0</distribution.name><fail.on.changes>false</fail.on.changes></properties>
   <build>
     <plugins>

@@ -5,7 +5,6 @@
   <parent><groupId>carousel</groupId><artifactId>carousel.distributions</artifactId><version>0.3.0</version></parent>
   <artifactId>carousel.distribution.of-0-3-0</artifactId>
   <packaging>pom</packaging>
-  <!-- The bundle list is regenerated whenever node.bndrun changes. -->
   <properties><distribution.name>of-0-3-0</distribution.name><fail.on.changes>false</fail.on.changes></properties>
   <build>
     <plugins>
