@@ -1,4 +1,4 @@
-/** Helpers that limit the rate of log lines and log failed futures. The build copies them into each bundle. */
+/** Helpers that limit the rate of log lines, and await or log futures. The build copies them into each bundle. */
 @NullMarked
 package carousel.text.log;
 
