@@ -73,7 +73,7 @@ class ClientEventsTest extends ConnectionFixture {
         assertTrue(connection.isOpen(), "headers do not count");
         connection.send(event(184), event(1));
         assertFalse(connection.isOpen());
-        assertEquals(0, allocator.mappedBytes);
+        assertEquals(0, allocator.mappedBytes());
     }
 
     @Test
@@ -86,7 +86,7 @@ class ClientEventsTest extends ConnectionFixture {
         }
         for (int i = 0; i < 400; i++) {
             small.send(event(999));
-            assertTrue(allocator.mappedBytes <= 1 << 20, allocator.mappedBytes + " bytes");
+            assertTrue(allocator.mappedBytes() <= 1 << 20, allocator.mappedBytes() + " bytes");
         }
         assertEquals(large, gone);
     }
@@ -94,7 +94,7 @@ class ClientEventsTest extends ConnectionFixture {
     @Test
     void disconnectsAClientWhenTheSystemHasNoMemoryForItsEvents() {
         channels.eventCapacity = 0;
-        allocator.exhausted = true;
+        allocator.exhaust();
         connection.send(event(30));
         assertEquals(List.of(connection), gone);
     }

@@ -7,6 +7,7 @@ import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcService;
 import carousel.api.ipc.IpcSession;
 import carousel.api.os.RegionPool;
+import carousel.itest.doubles.FakeAllocator;
 import carousel.itest.doubles.ManualLoop;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;

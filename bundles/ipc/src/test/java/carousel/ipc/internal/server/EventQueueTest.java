@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.os.RegionPool;
 import carousel.api.os.SharedMemory.Region;
+import carousel.itest.doubles.FakeAllocator;
 import carousel.itest.doubles.ManualLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -78,7 +79,7 @@ class EventQueueTest {
     @Test
     void queueOfOneSmallEventIsSmall() throws IOException {
         queue.add(ByteBuffer.allocate(24), ByteBuffer.allocate(0));
-        assertEquals(16 << 10, allocator.mappedBytes);
+        assertEquals(16 << 10, allocator.mappedBytes());
     }
 
     @Test
@@ -86,7 +87,7 @@ class EventQueueTest {
         queue.add(ByteBuffer.allocate(1_000_100), ByteBuffer.allocate(0));
         queue.removeFirst();
         queue.add(ByteBuffer.allocate(1_000_101), ByteBuffer.allocate(0));
-        assertEquals(1, allocator.allocations);
+        assertEquals(1, allocator.allocations());
     }
 
     @Test
@@ -95,14 +96,14 @@ class EventQueueTest {
             queue.add(ByteBuffer.allocate(184), ByteBuffer.allocate(1000));
         }
         assertEquals(40_000_000, queue.payloadBytes());
-        assertTrue(allocator.allocations < 80, allocator.allocations + " chunks");
-        assertTrue(allocator.mappedBytes < queue.bytes() * 1.15, allocator.mappedBytes + " bytes");
+        assertTrue(allocator.allocations() < 80, allocator.allocations() + " chunks");
+        assertTrue(allocator.mappedBytes() < queue.bytes() * 1.15, allocator.mappedBytes() + " bytes");
         while (!queue.isEmpty()) {
             queue.removeFirst();
         }
-        assertTrue(allocator.mappedBytes <= 1 << 20, allocator.mappedBytes + " bytes");
+        assertTrue(allocator.mappedBytes() <= 1 << 20, allocator.mappedBytes() + " bytes");
         pool.close();
-        assertEquals(0, allocator.mappedBytes);
+        assertEquals(0, allocator.mappedBytes());
     }
 
     /** Simulates group members that read at different speeds and also have private events. */
@@ -195,10 +196,10 @@ class EventQueueTest {
             loop.advanceMillis(500);
             assertSame(busy, pool.take(16 << 10));
         }
-        assertEquals(16 << 10, allocator.mappedBytes);
+        assertEquals(16 << 10, allocator.mappedBytes());
         pool.release(busy);
         loop.advanceMillis(2000);
-        assertEquals(0, allocator.mappedBytes);
+        assertEquals(0, allocator.mappedBytes());
         assertEquals(0, loop.runningTimers());
     }
 
@@ -206,9 +207,9 @@ class EventQueueTest {
     void poolUnmapsAChunkThatIsReleasedAfterItWasClosed() throws IOException {
         Region late = pool.take(16 << 10);
         pool.close();
-        assertEquals(16 << 10, allocator.mappedBytes);
+        assertEquals(16 << 10, allocator.mappedBytes());
         pool.release(late);
-        assertEquals(0, allocator.mappedBytes);
+        assertEquals(0, allocator.mappedBytes());
     }
 
     @Test
@@ -217,7 +218,7 @@ class EventQueueTest {
         Region large = pool.take(512 << 10);
         Region small = pool.take(16 << 10);
         List.of(oldest, large, small).forEach(pool::release);
-        assertEquals(528 << 10, allocator.mappedBytes);
+        assertEquals(528 << 10, allocator.mappedBytes());
         assertSame(large, pool.take(300 << 10));
         assertSame(small, pool.take(10 << 10));
         assertNotSame(oldest, pool.take(512 << 10));

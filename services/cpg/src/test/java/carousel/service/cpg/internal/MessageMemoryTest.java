@@ -11,6 +11,7 @@ import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.JoinRequest;
+import carousel.itest.doubles.FakeAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ class MessageMemoryTest {
     private final FakeRing ring = new FakeRing();
     private final FakeRing.Node one = ring.attached(1);
     private final FakeRing.Node two = ring.attached(2);
-    private final CountingAllocator allocator = new CountingAllocator();
+    private final FakeAllocator allocator = new FakeAllocator();
     private final Random random = new Random(1);
 
     /** The calls of node 1's listener, which run only when a test runs them. */
@@ -53,7 +54,7 @@ class MessageMemoryTest {
     void allMemoryIsUnmappedWhenIdle() {
         one.fireSlowTimers();
         one.fireSlowTimers();
-        assertEquals(0, allocator.mappedBytes);
+        assertEquals(0, allocator.mappedBytes());
     }
 
     private void runListener() {
@@ -84,7 +85,7 @@ class MessageMemoryTest {
 
     private void beginMessage() {
         sendFragment(FIRST, 3 * FRAGMENT_BYTES, ByteBuffer.allocate(FRAGMENT_BYTES));
-        assertTrue(allocator.mappedBytes > 0);
+        assertTrue(allocator.mappedBytes() > 0);
     }
 
     @Test
@@ -98,7 +99,7 @@ class MessageMemoryTest {
         }
         assertEquals(sent, received);
         assertTrue(received.stream().allMatch(ByteBuffer::isReadOnly));
-        assertEquals(5, allocator.allocations);
+        assertEquals(5, allocator.allocations());
     }
 
     @Test
@@ -109,7 +110,7 @@ class MessageMemoryTest {
         ByteBuffer message = send(2_500_000);
         one.fireSlowTimers();
         one.fireSlowTimers();
-        assertEquals((2 << 20) + (512 << 10), allocator.mappedBytes);
+        assertEquals((2 << 20) + (512 << 10), allocator.mappedBytes());
         runListener();
         assertEquals(List.of(message), early);
         assertEquals(List.of(message), received);
@@ -130,7 +131,7 @@ class MessageMemoryTest {
 
     @Test
     void usesTheHeapWhenMemoryCannotBeMapped() {
-        allocator.isExhausted = true;
+        allocator.exhaust();
         List<ByteBuffer> sent = List.of(send(1_000_000), send(2_500_000));
         runListener();
         assertEquals(sent, received);
@@ -139,7 +140,7 @@ class MessageMemoryTest {
     @Test
     void announcedLengthReservesNothing() {
         sendFragment(FIRST, Integer.MAX_VALUE, ByteBuffer.allocate(200_000));
-        assertEquals(256 << 10, allocator.mappedBytes);
+        assertEquals(256 << 10, allocator.mappedBytes());
         sender.cancelFragments();
         ring.run();
     }
@@ -181,7 +182,7 @@ class MessageMemoryTest {
             sendFragment(sentBytes == 0 ? FIRST : CONTINUED, Integer.MAX_VALUE, fragment);
         }
         assertEquals(0, one.service.assembledBytes());
-        assertTrue(allocator.mappedBytes <= limitBytes + (1 << 20), allocator.mappedBytes + " bytes");
+        assertTrue(allocator.mappedBytes() <= limitBytes + (1 << 20), allocator.mappedBytes() + " bytes");
     }
 
     @Test
@@ -221,10 +222,10 @@ class MessageMemoryTest {
         beginMessage();
         one.service.detach();
         one.service.stop("The bundle has stopped.", () -> {});
-        assertEquals(1 << 20, allocator.mappedBytes);
+        assertEquals(1 << 20, allocator.mappedBytes());
         runListener();
         assertEquals(List.of(message), received);
-        assertEquals(0, allocator.mappedBytes);
+        assertEquals(0, allocator.mappedBytes());
     }
 
     @Test
@@ -235,7 +236,7 @@ class MessageMemoryTest {
         CompletableFuture<Void> first = receiver.multicastFragment(FIRST, 400_000, reused);
         ring.run();
         assertFalse(first.isDone());
-        assertEquals(256 << 10, allocator.mappedBytes);
+        assertEquals(256 << 10, allocator.mappedBytes());
         reused.put(0, message, 200_000, 200_000);
         one.messagesAllowed = 100;
         CompletableFuture<Void> last = receiver.multicastFragment(LAST, 400_000, reused);

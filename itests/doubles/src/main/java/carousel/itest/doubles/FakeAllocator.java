@@ -1,21 +1,34 @@
-package carousel.ipc.internal.server;
-
-import static org.junit.jupiter.api.Assertions.assertFalse;
+package carousel.itest.doubles;
 
 import carousel.api.os.RegionPool;
 import carousel.api.os.SharedMemory.Region;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Allocates chunks on the heap, counts them, and detects their use after they were closed. */
-final class FakeAllocator implements RegionPool.Allocator {
-    long mappedBytes;
-    int allocations;
-    boolean exhausted;
+/** Allocates regions on the heap, counts them, and detects their use after they were closed. Not thread-safe. */
+public final class FakeAllocator implements RegionPool.Allocator {
+    private long mappedBytes;
+    private int allocations;
+    private boolean isExhausted;
+
+    /** Returns the total size of the regions that are not closed. */
+    public long mappedBytes() {
+        return mappedBytes;
+    }
+
+    /** Returns the number of regions allocated so far, including closed ones. */
+    public int allocations() {
+        return allocations;
+    }
+
+    /** Makes all further allocations fail. */
+    public void exhaust() {
+        isExhausted = true;
+    }
 
     @Override
     public Region allocate(int sizeBytes) throws IOException {
-        if (exhausted) {
+        if (isExhausted) {
             throw new IOException("Cannot allocate memory");
         }
         allocations++;
@@ -25,7 +38,7 @@ final class FakeAllocator implements RegionPool.Allocator {
 
     private final class HeapRegion implements Region {
         private final ByteBuffer bytes;
-        private boolean closed;
+        private boolean isClosed;
 
         HeapRegion(ByteBuffer bytes) {
             this.bytes = bytes;
@@ -33,15 +46,18 @@ final class FakeAllocator implements RegionPool.Allocator {
 
         @Override
         public ByteBuffer bytes() {
-            assertFalse(closed, "the chunk is unmapped");
+            if (isClosed) {
+                throw new AssertionError("The region was used after it was closed.");
+            }
             return bytes;
         }
 
         @Override
         public void close() {
             mappedBytes -= bytes().capacity();
-            bytes.limit(0);
-            closed = true;
+            // The limit stops a caller that kept the buffer. A slice has its own limit, but then reads zeros.
+            bytes.clear().put(new byte[bytes.capacity()]).limit(0);
+            isClosed = true;
         }
 
         @Override
