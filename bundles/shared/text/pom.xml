@@ -6,4 +6,7 @@
   <!-- JSON, settings files, and helpers for logging and listeners. Each bundle that uses them gets a private copy. -->
   <artifactId>carousel.text</artifactId>
   <name>Carousel Text</name>
+  <dependencies>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+  </dependencies>
 </project>

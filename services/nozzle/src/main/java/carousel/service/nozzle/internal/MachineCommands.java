@@ -1,23 +1,22 @@
 package carousel.service.nozzle.internal;
 
-import carousel.api.process.ChildProcesses;
-import java.io.File;
+import carousel.text.process.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs programs with a timeout. Their output goes to a temporary file: with a pipe, a background process of a script
  * would die of SIGPIPE after the script has exited.
  */
 final class MachineCommands implements Commands {
-    private static final long TIMEOUT_SECONDS = 30;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_REPORTED_BYTES = 500;
-    private static final File NULL_DEVICE = new File("/dev/null");
+    private static final Path NULL_DEVICE = Path.of("/dev/null");
 
     @Override
     public void run(List<String> command) throws IOException {
@@ -30,24 +29,20 @@ final class MachineCommands implements Commands {
             return;
         }
         try {
-            run(command, output.toFile());
+            run(command, output);
         } finally {
             Files.deleteIfExists(output);
         }
     }
 
-    private static void run(List<String> command, File output) throws IOException {
-        Process process = ChildProcesses.builder(command)
-                .redirectInput(NULL_DEVICE)
-                .redirectOutput(output)
-                .redirectErrorStream(true)
-                .start();
+    private static void run(List<String> command, Path output) throws IOException {
         try {
-            if (!ChildProcesses.waitOrKill(process, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS))) {
-                throw new IOException("it did not exit within " + TIMEOUT_SECONDS + " s");
+            Program.Result result = Program.of(command).outputTo(output).run(TIMEOUT);
+            if (result.timedOut()) {
+                throw new IOException("it did not exit within " + TIMEOUT.toSeconds() + " s");
             }
-            if (process.exitValue() != 0) {
-                throw new IOException("status " + process.exitValue() + " " + firstOutput(output.toPath()));
+            if (!result.succeeded()) {
+                throw new IOException("status " + result.status() + " " + firstOutput(output));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
