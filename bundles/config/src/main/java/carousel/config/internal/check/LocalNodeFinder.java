@@ -2,6 +2,7 @@ package carousel.config.internal.check;
 
 import carousel.api.config.AddressText;
 import carousel.config.internal.host.HostSystem;
+import carousel.text.net.AddressLiteral;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -3,6 +3,7 @@ package carousel.config.internal.check;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.config.internal.grammar.ConfigurationKeys;
+import carousel.text.net.AddressLiteral;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,7 @@
 package carousel.config.internal.check;
 
 import carousel.config.internal.grammar.ConfigurationKeys;
+import carousel.text.net.AddressLiteral;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -3,6 +3,7 @@ package carousel.config.internal.check;
 import carousel.api.config.AddressText;
 import carousel.api.config.NodeConfiguration;
 import carousel.config.internal.grammar.Problems;
+import carousel.text.net.AddressLiteral;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -1,5 +1,6 @@
 package carousel.service.nozzle.internal;
 
+import carousel.text.net.AddressLiteral;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -7,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Parses IPv4 addresses as Corosync does with getaddrinfo(3). Java reads octal and hexadecimal forms differently. */
 final class Ipv4Addresses {
@@ -25,33 +27,17 @@ final class Ipv4Addresses {
             return OptionalInt.empty();
         }
         try {
-            if (NUMERIC.matcher(text).matches()) {
-                return numeric(text.split("\\.", -1));
-            }
-            return Arrays.stream(resolver.resolve(text))
+            // A malformed number must not reach Java's resolver, which would accept some, such as 08.0.0.1.
+            Stream<InetAddress> addresses = NUMERIC.matcher(text).matches()
+                    ? Stream.ofNullable(AddressLiteral.parse(text))
+                    : Arrays.stream(resolver.resolve(text));
+            return addresses
                     .filter(Inet4Address.class::isInstance)
                     .mapToInt(address -> ByteBuffer.wrap(address.getAddress()).getInt())
                     .findFirst();
-        } catch (UnknownHostException | NumberFormatException e) {
+        } catch (UnknownHostException e) {
             return OptionalInt.empty();
         }
-    }
-
-    /** Combines the dotted parts of an address. Each is one byte, except the last, which fills the remaining bytes. */
-    private static OptionalInt numeric(String[] parts) {
-        if (parts.length > Integer.BYTES) {
-            return OptionalInt.empty();
-        }
-        long address = 0;
-        for (int i = 0; i < parts.length; i++) {
-            int bits = i < parts.length - 1 ? Byte.SIZE : Integer.SIZE - i * Byte.SIZE;
-            long value = Long.decode(parts[i]);
-            if (value >= 1L << bits) {
-                return OptionalInt.empty();
-            }
-            address = (address << bits) | value;
-        }
-        return OptionalInt.of((int) address);
     }
 
     static String format(int address) {

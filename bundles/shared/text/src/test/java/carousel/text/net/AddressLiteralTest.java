@@ -1,4 +1,4 @@
-package carousel.config.internal.check;
+package carousel.text.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

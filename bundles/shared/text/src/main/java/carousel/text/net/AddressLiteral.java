@@ -1,4 +1,4 @@
-package carousel.config.internal.check;
+package carousel.text.net;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * different IPv4 notations, converts IPv4-mapped addresses to IPv4, and requires the interface of a link-local address
  * to exist.
  */
-final class AddressLiteral {
+public final class AddressLiteral {
     private static final int IPV4_PARTS = 4;
     private static final int IPV6_GROUPS = 8;
     private static final int MAX_BYTE = 255;
@@ -27,7 +27,7 @@ final class AddressLiteral {
     private AddressLiteral() {}
 
     /** Returns whether the string can only be a host name: it is neither an address nor a malformed IPv6 address. */
-    static boolean isHostName(String text) {
+    public static boolean isHostName(String text) {
         return !text.isEmpty() && text.indexOf(':') < 0 && parse(text) == null;
     }
 
@@ -37,7 +37,7 @@ final class AddressLiteral {
      * @return the address, or null if the string is not one. A link-local address with an interface keeps the string as
      *     its host name, because the interface may not exist yet.
      */
-    static @Nullable InetAddress parse(String text) {
+    public static @Nullable InetAddress parse(String text) {
         try {
             return text.indexOf(':') >= 0 ? ipv6(text) : ipv4(text);
         } catch (UnknownHostException e) {

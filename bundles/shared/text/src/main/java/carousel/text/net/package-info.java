@@ -1,0 +1,5 @@
+/** Parses network addresses. */
+@NullMarked
+package carousel.text.net;
+
+import org.jspecify.annotations.NullMarked;
