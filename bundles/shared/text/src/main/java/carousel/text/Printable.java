@@ -1,6 +1,8 @@
 package carousel.text;
 
-/** Makes untrusted strings safe to print on a terminal. */
+/**
+ * Makes untrusted strings safe for a terminal or a log. Control characters are U+0000 to U+001F and U+007F to U+009F.
+ */
 public final class Printable {
     private Printable() {}
 
@@ -16,5 +18,26 @@ public final class Printable {
             }
         }
         return result.toString();
+    }
+
+    /** Replaces each control character with {@code ?}, so that the text cannot forge a log line either. */
+    public static String masked(String text) {
+        return maskedExcept(text, "");
+    }
+
+    /** Truncates the text to {@code maxLength} characters, followed by {@code ...} if it was longer, and masks it. */
+    public static String masked(String text, int maxLength) {
+        return masked(text.length() > maxLength ? text.substring(0, maxLength) + "..." : text);
+    }
+
+    /** Replaces each control character with {@code ?}, unless it occurs in {@code allowed}. */
+    public static String maskedExcept(String text, String allowed) {
+        char[] characters = text.toCharArray();
+        for (int i = 0; i < characters.length; i++) {
+            if (Character.isISOControl(characters[i]) && allowed.indexOf(characters[i]) < 0) {
+                characters[i] = '?';
+            }
+        }
+        return new String(characters);
     }
 }

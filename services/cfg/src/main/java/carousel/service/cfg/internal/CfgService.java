@@ -12,6 +12,7 @@ import carousel.api.service.LoopCalls;
 import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
+import carousel.text.Printable;
 import carousel.text.log.Futures;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -196,14 +197,9 @@ final class CfgService extends AbstractClusterService {
                     Priority.NOTICE,
                     "Killed by node {} : {}",
                     Integer.toUnsignedString(sender),
-                    printable(CfgMessages.reason(message)));
+                    Printable.masked(CfgMessages.reason(message)));
             ring.control().exit(KILLED_EXIT_STATUS);
         }
-    }
-
-    /** Replaces control characters, so that text from another node cannot forge a log line. */
-    private static String printable(String text) {
-        return text.replaceAll("\\p{Cntrl}", "?");
     }
 
     private static void shutDown(ServiceContext ring, int sender, boolean own) {
