@@ -14,16 +14,16 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A map that keeps what is written to it, and writes down each call that did. Who follows it hears of every key. */
+/** An in-memory map that logs each write. Listeners receive the changes of all keys, on the writer's thread. */
 public final class FakeIcmap implements Icmap {
     public final TreeMap<String, CmapValue> keys = new TreeMap<>();
 
-    /** What was written, as {@code key (type) = value}, {@code delete key} or {@code delete all prefix}. */
+    /** The writes, as {@code key (type) = value}, {@code delete key} or {@code delete all prefix}. */
     public final List<String> log = new ArrayList<>();
 
     private final List<CmapListener> listeners = new ArrayList<>();
 
-    /** How many follow the map. */
+    /** Returns the number of open tracks. */
     public int listenerCount() {
         return listeners.size();
     }
@@ -81,7 +81,7 @@ public final class FakeIcmap implements Icmap {
 
     @Override
     public CmapTrack track(String key, Set<CmapEvent.Kind> kinds, Executor executor, CmapListener listener) {
-        throw new AssertionError("not asked for");
+        throw new UnsupportedOperationException("Only trackAll is supported.");
     }
 
     @Override
