@@ -54,7 +54,7 @@ class ClientBacklogIT {
             receiver.awaitText("sent 1\n");
             try (BackgroundRun sender = clients.begin(1, peer, "state", count, Integer.toString(messageBytes))) {
                 sender.awaitText("sent 1\n");
-                assertTrue(NodeMemory.heapInUseKilobytes(senderNode) < 96 << 10, "the backlog is outside the heap");
+                assertTrue(NodeMemory.heap(senderNode).kilobytes() < 96 << 10, "the backlog is outside the heap");
                 long fullKilobytes = NodeMemory.anonymousKilobytes(senderNode);
                 assertEquals(complete, withoutRetryNotices(sender.end("read")));
                 Await.until(

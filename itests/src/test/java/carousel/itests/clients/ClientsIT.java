@@ -397,30 +397,31 @@ class ClientsIT {
     }
 
     /**
-     * A round has about 300 connections. A leak would recur in every round, whereas reusable buffers (at most 4 MB) are
-     * allocated once. Outside the heap, the compilers and the allocator take a few MB per round.
+     * A round has about 300 connections. A leak would add objects in every round. The size of the heap cannot show a
+     * small leak, because any round may allocate a reusable buffer (at most 4 MB in all). Outside the heap, the
+     * compilers and the allocator take a few MB per round.
      */
     @Test
     @Order(10)
     void releasesMemoryOfClosedConnections() throws Exception {
-        NodeMemory.heapInUseKilobytes(pid()); // the first query makes the JVM open a socket
+        NodeMemory.heap(pid()); // the first query makes the JVM open a socket
         ClientResources before = ClientResources.withoutClients();
         List<String> held = new ArrayList<>();
-        long[] heapKilobytes = new long[4];
+        NodeMemory.Heap[] heaps = new NodeMemory.Heap[4];
         long[] residentKilobytes = new long[4];
         for (int i = 0; i < 4; i++) {
             assertEquals("storm 100\n", misuse(NODE, "storm", "100", "1" + i).output());
             assertEquals("together 40\ncrowd 40\n", misuse(NODE, "crowd", "40").output());
             assertTrue(raw(NODE, "garbage", "60", "2" + i).output().endsWith("garbage 60\n"));
             awaitNothingLeft(before);
-            heapKilobytes[i] = NodeMemory.heapInUseKilobytes(pid());
+            heaps[i] = NodeMemory.heap(pid());
             residentKilobytes[i] = NodeMemory.anonymousKilobytes(pid());
-            held.add(heapKilobytes[i] + " KB of heap, " + residentKilobytes[i] + " KB in all");
+            held.add(heaps[i].kilobytes() + " KB of heap, " + residentKilobytes[i] + " KB in all");
         }
-        assertTrue(
-                Math.min(heapKilobytes[2] - heapKilobytes[1], heapKilobytes[3] - heapKilobytes[2]) < 64,
-                held::toString);
-        assertTrue(heapKilobytes[3] - heapKilobytes[1] < (4 << 10) + 512, held::toString);
+        Set<String> leaked = heaps[2].grownSince(heaps[1], 100);
+        leaked.retainAll(heaps[3].grownSince(heaps[2], 100));
+        assertEquals(Set.of(), leaked, "classes whose instances grow in every round");
+        assertTrue(heaps[3].kilobytes() - heaps[1].kilobytes() < (4 << 10) + 512, held::toString);
         assertTrue(residentKilobytes[3] - residentKilobytes[1] < 32 << 10, held::toString);
     }
 
