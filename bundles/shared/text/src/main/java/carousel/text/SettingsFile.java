@@ -1,6 +1,6 @@
 package carousel.text;
 
-import carousel.text.value.Booleans;
+import carousel.text.value.ValueReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +10,6 @@ import java.util.Collection;
 import java.util.InvalidPropertiesFormatException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -104,12 +103,7 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
      * @param problems receives a message if the value is invalid
      */
     public static boolean flag(Map<String, String> texts, String key, boolean defaultValue, Consumer<String> problems) {
-        String text = texts.getOrDefault(key, "");
-        Optional<Boolean> value = Booleans.parse(text);
-        if (value.isEmpty() && !text.isEmpty()) {
-            problems.accept(key + " is \"" + text + "\", expected true or false");
-        }
-        return value.orElse(defaultValue);
+        return ValueReader.ofSettings(texts, problems).flag(key, defaultValue);
     }
 
     /**
