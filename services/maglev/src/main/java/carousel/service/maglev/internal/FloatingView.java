@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal;
 
 import carousel.api.config.AddressText;
-import carousel.service.maglev.internal.control.FloatingStatus;
+import carousel.service.maglev.internal.floating.FloatingStatus;
 import carousel.text.TextTable;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal;
 
-import carousel.service.maglev.internal.control.PoolReport;
+import carousel.service.maglev.internal.reconcile.PoolReport;
 import carousel.text.TextTable;
 import java.util.LinkedHashMap;
 import java.util.Map;

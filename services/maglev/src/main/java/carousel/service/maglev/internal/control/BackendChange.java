@@ -1,8 +1,11 @@
 package carousel.service.maglev.internal.control;
 
 import carousel.api.config.AddressText;
-import carousel.service.maglev.internal.control.Configuration.BackendSettings;
-import carousel.service.maglev.internal.control.Configuration.PoolSettings;
+import carousel.service.maglev.internal.agreement.SlowStart;
+import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.Configuration.BackendSettings;
+import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.PoolKeys;
 import carousel.service.maglev.internal.table.MaglevTable;
 import carousel.text.Printable;
 import java.util.ArrayList;

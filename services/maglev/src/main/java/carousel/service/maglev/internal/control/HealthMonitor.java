@@ -2,12 +2,16 @@ package carousel.service.maglev.internal.control;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.service.maglev.internal.control.Configuration.BackendSettings;
-import carousel.service.maglev.internal.control.Configuration.PoolSettings;
+import carousel.service.maglev.internal.agreement.HealthResults;
+import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.Configuration.BackendSettings;
+import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.Probes;
 import carousel.service.maglev.internal.health.Check;
 import carousel.service.maglev.internal.health.CheckResult;
 import carousel.service.maglev.internal.health.Probe;
 import carousel.service.maglev.internal.health.Prober;
+import carousel.service.maglev.internal.reconcile.Finding;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,4 +1,4 @@
-/** The control plane: configuration, agreement between nodes, health checks, and the resulting forwarding state. */
+/** Runs the balancer: connects the configuration, the group, the health checks and the reconcile loop. */
 @NullMarked
 package carousel.service.maglev.internal.control;
 

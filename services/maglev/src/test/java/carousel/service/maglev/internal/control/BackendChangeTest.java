@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maglev.Backend;
+import carousel.service.maglev.internal.agreement.AgreedState;
+import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.EarlierRelease;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -10,6 +10,8 @@ import carousel.api.maglev.Backend;
 import carousel.itest.doubles.ManualLoop;
 import carousel.service.maglev.internal.control.TestCluster.Node;
 import carousel.service.maglev.internal.packet.Packets;
+import carousel.service.maglev.internal.reconcile.Readiness;
+import carousel.service.maglev.internal.reconcile.StartupGate;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

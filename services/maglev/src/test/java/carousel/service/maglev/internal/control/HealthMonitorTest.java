@@ -3,7 +3,12 @@ package carousel.service.maglev.internal.control;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.itest.doubles.ManualLoop;
+import carousel.service.maglev.internal.agreement.HealthResults;
+import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.ConfigurationParser;
+import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.health.CheckResult;
+import carousel.service.maglev.internal.reconcile.Finding;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

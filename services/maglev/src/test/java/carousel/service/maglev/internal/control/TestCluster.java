@@ -8,9 +8,14 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Pool;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
+import carousel.service.maglev.internal.floating.FloatingHost;
 import carousel.service.maglev.internal.health.CheckResult;
 import carousel.service.maglev.internal.packet.Packets;
 import carousel.service.maglev.internal.plane.MemoryPlane;
+import carousel.service.maglev.internal.reconcile.Installer;
+import carousel.service.maglev.internal.reconcile.NodeCondition;
+import carousel.service.maglev.internal.reconcile.Readiness;
+import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -19,7 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Balancers in one process group and in virtual time. */
-final class TestCluster {
+public final class TestCluster {
     final ManualLoop loop = new ManualLoop();
     final FakeGroupNetwork network = new FakeGroupNetwork(loop);
     final Map<Integer, Node> nodes = new TreeMap<>();
@@ -87,7 +92,7 @@ final class TestCluster {
     }
 
     /** Returns the keys in every node's file. */
-    static Map<String, String> keys() {
+    public static Map<String, String> keys() {
         return new TreeMap<>(Map.of(
                 "tunnel.1", "10.99.0.1",
                 "tunnel.2", "10.99.0.2",

@@ -1,0 +1,348 @@
+package carousel.service.maglev.internal.agreement;
+
+import carousel.api.cpg.GroupMember;
+import carousel.service.maglev.internal.agreement.BalancerMessages.Change;
+import carousel.service.maglev.internal.agreement.BalancerMessages.Health;
+import carousel.service.maglev.internal.agreement.BalancerMessages.Message;
+import carousel.service.maglev.internal.agreement.BalancerMessages.Settle;
+import carousel.service.maglev.internal.agreement.BalancerMessages.State;
+import carousel.service.maglev.internal.agreement.BalancerMessages.Steps;
+import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.ConfigurationParser;
+import carousel.service.maglev.internal.config.InvalidConfigurationException;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicates the balancers' state. Every member applies the same messages and membership changes in the same order.
+ * When members join, all members send their state and the newest configuration wins. Use only on the event loop.
+ */
+public final class Agreement {
+    /** The number of slow start steps in which a new backend reaches its full share. */
+    public static final int STEPS = 10;
+
+    /**
+     * How much a membership change increases the epoch (the state's change counter). While a ring breaks up, one node
+     * may apply messages that the others miss. This value exceeds the number of such messages, so the others' next
+     * epoch is higher than that node's.
+     */
+    private static final long EPOCHS_PER_VIEW = 1000;
+
+    /**
+     * Orders the balancers' states by configuration version, then by whether they have valid keys, then by age. The
+     * longer-running configuration wins, because adopting the hash key of a node that has just started alone would move
+     * all flows to other backends.
+     */
+    private static final Comparator<Map.Entry<GroupMember, State>> NEWEST = Comparator.comparingLong(
+                    (Map.Entry<GroupMember, State> entry) -> entry.getValue().version())
+            .thenComparing(entry -> !entry.getValue().keys().isEmpty())
+            .thenComparingLong(entry -> entry.getValue().ageMillis())
+            .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder()));
+
+    /** Receives the agreed state. */
+    public interface Listener {
+        /** Called after each change of the agreed state. */
+        void agreed(AgreedState now);
+
+        /** Called when a proposal was discarded because another change came first. It may be proposed again. */
+        void proposalDiscarded();
+    }
+
+    private final LongSupplier nanoTime;
+    private final Consumer<ByteBuffer> group;
+    private final Listener listener;
+    private AgreedState agreed;
+
+    /** When the configuration first took effect. Changes to individual keys do not reset this time. */
+    private long sinceNanos;
+
+    /** The parsed agreed keys, or the last valid configuration if this release cannot parse them. */
+    private Configuration configuration;
+
+    private boolean isConfigurationValid = true;
+
+    /** The balancers in the process group. Observers, such as clients that joined the group, are excluded. */
+    private List<GroupMember> members = List.of();
+
+    /**
+     * The members that {@link #view} hashes: the balancers and, if any balancer runs release 0.2.0, also the clients
+     * that joined the group only to observe it.
+     */
+    private List<GroupMember> viewMembers = List.of();
+
+    private final HealthVotes votes = new HealthVotes();
+
+    private HealthResults localResults = HealthResults.NONE;
+
+    /** The states received so far during a state exchange; otherwise null. */
+    private @Nullable Map<GroupMember, State> states;
+
+    /**
+     * Creates the state of a node that has not joined the group yet.
+     *
+     * @param keys the configuration to use if this node is the first member
+     * @param nanoTime the clock for the age of the configuration
+     * @param group multicasts a message to all members, including this one
+     * @throws InvalidConfigurationException if the keys are invalid
+     */
+    public Agreement(SortedMap<String, String> keys, LongSupplier nanoTime, Consumer<ByteBuffer> group, Listener listener)
+            throws InvalidConfigurationException {
+        configuration = ConfigurationParser.parse(keys);
+        agreed = new AgreedState(0, 0, keys, new TreeMap<>(), Set.of(), Set.of());
+        this.nanoTime = nanoTime;
+        this.group = group;
+        this.listener = listener;
+        sinceNanos = nanoTime.getAsLong();
+    }
+
+    public AgreedState agreed() {
+        return agreed;
+    }
+
+    public Configuration configuration() {
+        return configuration;
+    }
+
+    /** Returns whether this release could parse the agreed keys. */
+    public boolean isConfigurationValid() {
+        return isConfigurationValid;
+    }
+
+    /** Returns whether the state exchange is complete, so that changes may be proposed. */
+    public boolean isSettled() {
+        return states == null && !members.isEmpty();
+    }
+
+    /**
+     * Returns whether the node is the leader, which is the balancer with the lowest node id. The leader makes the
+     * proposals that are needed only once, such as slow start steps.
+     */
+    public boolean isLeader(int nodeId) {
+        return votes.isFirst(nodeId);
+    }
+
+    /**
+     * Proposes configuration changes to the group. An empty value deletes its key. An empty map proposes to adopt the
+     * current keys unchanged.
+     */
+    public void propose(SortedMap<String, Optional<String>> changes) {
+        group.accept(BalancerMessages.encode(new Change(view(), changes)));
+    }
+
+    /** Sends this node's health check results to the group. */
+    public void report(HealthResults results) {
+        localResults = results;
+        if (!members.isEmpty()) {
+            group.accept(BalancerMessages.encode(new Health(results)));
+        }
+    }
+
+    /** Proposes the next slow start steps. */
+    public void proposeSteps(SortedMap<String, Integer> steps) {
+        group.accept(BalancerMessages.encode(new Steps(steps)));
+    }
+
+    /**
+     * Asks the group to end the state exchange without waiting for the missing states. Returns false if no exchange is
+     * in progress.
+     */
+    public boolean settle() {
+        boolean isWaiting = states != null;
+        if (isWaiting) {
+            group.accept(BalancerMessages.encode(new Settle(view())));
+        }
+        return isWaiting;
+    }
+
+    /**
+     * Applies a membership change of the process group.
+     *
+     * @param now the balancers in the group
+     * @param commonView the balancers and, if any of them runs release 0.2.0, also the clients that only observe the
+     *     group
+     */
+    public void membershipChanged(List<GroupMember> now, List<GroupMember> commonView, boolean memberJoined) {
+        members = List.copyOf(now);
+        viewMembers = List.copyOf(commonView);
+        votes.retainOnly(now);
+        if (memberJoined || states != null) {
+            states = new HashMap<>();
+            group.accept(BalancerMessages.encode(new State(
+                    view(),
+                    agreed.epoch(),
+                    agreed.version(),
+                    ageMillis(),
+                    agreed.keys(),
+                    agreed.steps(),
+                    localResults)));
+        } else {
+            publish(agreed.withEpoch(agreed.epoch() + EPOCHS_PER_VIEW));
+            recountVotes();
+        }
+    }
+
+    /** Returns a state message for observing clients, without the configuration, backends and health results. */
+    public ByteBuffer publicState() {
+        return BalancerMessages.encode(new State(
+                view(),
+                agreed.epoch(),
+                agreed.version(),
+                ageMillis(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                HealthResults.NONE));
+    }
+
+    private long ageMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - sinceNanos);
+    }
+
+    /** Clears the membership after this node has left the group. */
+    public void left() {
+        members = List.of();
+        viewMembers = List.of();
+        states = null;
+        votes.retainOnly(List.of());
+    }
+
+    /** Returns a hash of the members that is the same on every JVM. */
+    private int view() {
+        int view = 1;
+        for (GroupMember member : viewMembers) {
+            view = 31 * (31 * view + member.nodeId()) + member.processId();
+        }
+        return view;
+    }
+
+    /** Applies a group message. Ignores malformed messages and senders that are not balancers. */
+    public void delivered(GroupMember sender, ByteBuffer bytes) {
+        Optional<Message> message = BalancerMessages.decode(bytes);
+        if (message.isEmpty() || !members.contains(sender)) {
+            return;
+        }
+        Map<GroupMember, State> awaited = states;
+        if (awaited == null) {
+            apply(sender, message.get());
+        } else if (message.get() instanceof State state && state.view() == view()) {
+            awaited.put(sender, state);
+            if (awaited.size() == viewMembers.size()) {
+                settle(awaited);
+            } else if (awaited.size() == members.size()) {
+                // All balancers have sent their state, but those of release 0.2.0 also wait for clients that only
+                // observe the group. The Settle message makes every balancer stop waiting.
+                group.accept(BalancerMessages.encode(new Settle(view())));
+            }
+        } else if (message.get() instanceof Health health) {
+            awaited.computeIfPresent(sender, (member, state) -> with(state, health.results()));
+        } else if (message.get() instanceof Settle settle && settle.view() == view() && !awaited.isEmpty()) {
+            settle(awaited);
+        }
+        // Ignore Change and Steps during a state exchange: they are outdated, and their senders will repeat them.
+    }
+
+    private static State with(State state, HealthResults results) {
+        return new State(
+                state.view(), state.epoch(), state.version(), state.ageMillis(), state.keys(), state.steps(), results);
+    }
+
+    private void settle(Map<GroupMember, State> all) {
+        states = null;
+        State newest = all.entrySet().stream().max(NEWEST).orElseThrow().getValue();
+        sinceNanos = nanoTime.getAsLong() - TimeUnit.MILLISECONDS.toNanos(newest.ageMillis());
+        long epoch = all.values().stream().mapToLong(State::epoch).max().orElseThrow();
+        votes.retainOnly(List.of());
+        all.forEach((member, state) -> votes.put(member, state.results()));
+        try {
+            configuration = ConfigurationParser.parse(newest.keys());
+            isConfigurationValid = true;
+        } catch (InvalidConfigurationException e) {
+            isConfigurationValid = false; // the listener parses the same keys and logs the error
+        }
+        publish(new AgreedState(
+                epoch + EPOCHS_PER_VIEW, newest.version(), newest.keys(), newest.steps(), votes.dead(), votes.nodes()));
+    }
+
+    private void apply(GroupMember sender, Message message) {
+        if (message instanceof Change change) {
+            apply(change);
+        } else if (message instanceof Health health && votes.has(sender)) {
+            votes.put(sender, health.results());
+            recountVotes();
+        } else if (message instanceof State late && late.view() == view() && !votes.has(sender)) {
+            votes.put(sender, late.results());
+            recountVotes();
+        } else if (message instanceof Steps next) {
+            apply(next);
+        }
+    }
+
+    /** Applies proposed slow start steps. Ignores duplicates and backends that have been removed. */
+    private void apply(Steps next) {
+        SortedMap<String, Integer> steps = new TreeMap<>(agreed.steps());
+        next.steps().forEach((backend, step) -> steps.replace(backend, step - 1, step));
+        steps.values().removeIf(step -> step == STEPS);
+        if (!steps.equals(agreed.steps())) {
+            publish(agreed.withSteps(steps));
+        }
+    }
+
+    /**
+     * Applies a proposed configuration change. Discards it if the membership has changed since the proposal, because
+     * quorum may have been lost in between.
+     */
+    private void apply(Change change) {
+        if (change.view() != view()) {
+            listener.proposalDiscarded();
+            return;
+        }
+        SortedMap<String, String> keys = new TreeMap<>(agreed.keys());
+        change.keys().forEach((key, value) -> {
+            if (value.isPresent()) {
+                keys.put(key, value.get());
+            } else {
+                keys.remove(key);
+            }
+        });
+        boolean isSame = keys.equals(agreed.keys());
+        if (isSame && agreed.version() > 0) {
+            return;
+        }
+        try {
+            Configuration after = ConfigurationParser.parse(keys);
+            Set<String> dead = agreed.dead();
+            SortedMap<String, Integer> steps = SlowStart.next(agreed.steps(), configuration, dead, after, dead);
+            configuration = after;
+            isConfigurationValid = true;
+            publish((isSame ? agreed.adopted() : agreed.withKeys(keys)).withStepsInSameEpoch(steps));
+        } catch (InvalidConfigurationException e) {
+            listener.proposalDiscarded();
+        }
+    }
+
+    /** Recounts the health votes and publishes the result if it has changed. */
+    private void recountVotes() {
+        Set<String> dead = votes.dead();
+        Set<Integer> nodes = votes.nodes();
+        if (!dead.equals(agreed.dead()) || !nodes.equals(agreed.nodes())) {
+            SortedMap<String, Integer> steps =
+                    SlowStart.next(agreed.steps(), configuration, agreed.dead(), configuration, dead);
+            publish(agreed.withMembers(dead, nodes).withStepsInSameEpoch(steps));
+        }
+    }
+
+    private void publish(AgreedState next) {
+        agreed = next;
+        listener.agreed(next);
+    }
+}

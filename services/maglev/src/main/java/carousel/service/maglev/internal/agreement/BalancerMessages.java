@@ -1,0 +1,242 @@
+package carousel.service.maglev.internal.agreement;
+
+import carousel.service.maglev.internal.config.MapKeys;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Encodes and decodes the messages of the balancer group. Numbers are big endian. A string is a 4-byte length and UTF-8
+ * bytes. A list is a 4-byte count and its elements.
+ *
+ * <pre>
+ * version 1, kind 1 (state)    view i32, epoch i64, version i64, age i64, keys (string, string),
+ *                              steps (string, i32), results
+ *            kind 2 (change)   view i32, keys (string, present u8, string if present)
+ *            kind 3 (health)   results
+ *            kind 4 (steps)    backends (string, i32)
+ *            kind 5 (settle)   view i32
+ *            kind 6 (candidacy)  see CandidacyFormat; release 0.2.0 ignores it
+ *            results           dead (string), complete u8
+ * </pre>
+ */
+public final class BalancerMessages {
+    private static final int VERSION = 1;
+    private static final int STATE = 1;
+    private static final int CHANGE = 2;
+    private static final int HEALTH = 3;
+    private static final int STEPS = 4;
+    private static final int SETTLE = 5;
+    private static final int CANDIDACY = 6;
+    private static final int MAX_TEXT_BYTES = 65_536;
+
+    private BalancerMessages() {}
+
+    public sealed interface Message permits State, Change, Health, Steps, Settle, Candidacy {}
+
+    /**
+     * A balancer's complete state, which it sends whenever members have joined the process group.
+     *
+     * @param view a hash of the group's members at the time of sending
+     * @param ageMillis how long the configuration keys have been in effect
+     * @param results the sender's health check results
+     */
+    public record State(
+            int view,
+            long epoch,
+            long version,
+            long ageMillis,
+            SortedMap<String, String> keys,
+            SortedMap<String, Integer> steps,
+            HealthResults results)
+            implements Message {}
+
+    /** A proposal to set keys, or to delete those with an empty value. {@code view} is as in {@link State}. */
+    public record Change(int view, SortedMap<String, Optional<String>> keys) implements Message {}
+
+    /** The sender's health check results, which it sends whenever they change. */
+    public record Health(HealthResults results) implements Message {}
+
+    /** The next slow start step, by backend. Slow start raises a new backend's share of the traffic in steps. */
+    public record Steps(SortedMap<String, Integer> steps) implements Message {}
+
+    /**
+     * Makes all balancers stop waiting for {@link State} messages from the members whose hash is {@code view}. A member
+     * that has not sent its state does not count as a balancer.
+     */
+    public record Settle(int view) implements Message {}
+
+    public static ByteBuffer encode(Message message) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream output = new DataOutputStream(bytes)) {
+            output.writeByte(VERSION);
+            write(output, message);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Writing to a byte array failed.", e);
+        }
+        return ByteBuffer.wrap(bytes.toByteArray());
+    }
+
+    private static void write(DataOutputStream output, Message message) throws IOException {
+        if (message instanceof State state) {
+            output.writeByte(STATE);
+            output.writeInt(state.view());
+            output.writeLong(state.epoch());
+            output.writeLong(state.version());
+            output.writeLong(state.ageMillis());
+            output.writeInt(state.keys().size());
+            for (Map.Entry<String, String> entry : state.keys().entrySet()) {
+                write(output, entry.getKey());
+                write(output, entry.getValue());
+            }
+            write(output, state.steps());
+            write(output, state.results());
+        } else if (message instanceof Change change) {
+            output.writeByte(CHANGE);
+            output.writeInt(change.view());
+            output.writeInt(change.keys().size());
+            for (Map.Entry<String, Optional<String>> entry : change.keys().entrySet()) {
+                write(output, entry.getKey());
+                output.writeBoolean(entry.getValue().isPresent());
+                if (entry.getValue().isPresent()) {
+                    write(output, entry.getValue().get());
+                }
+            }
+        } else if (message instanceof Health health) {
+            output.writeByte(HEALTH);
+            write(output, health.results());
+        } else if (message instanceof Settle settle) {
+            output.writeByte(SETTLE);
+            output.writeInt(settle.view());
+        } else if (message instanceof Candidacy candidacy) {
+            output.writeByte(CANDIDACY);
+            CandidacyFormat.write(output, candidacy);
+        } else {
+            output.writeByte(STEPS);
+            write(output, ((Steps) message).steps());
+        }
+    }
+
+    static void write(DataOutputStream output, String text) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        output.writeInt(bytes.length);
+        output.write(bytes);
+    }
+
+    private static void write(DataOutputStream output, SortedMap<String, Integer> steps) throws IOException {
+        output.writeInt(steps.size());
+        for (Map.Entry<String, Integer> entry : steps.entrySet()) {
+            write(output, entry.getKey());
+            output.writeInt(entry.getValue());
+        }
+    }
+
+    private static void write(DataOutputStream output, HealthResults results) throws IOException {
+        output.writeInt(results.dead().size());
+        for (String name : new TreeSet<>(results.dead())) {
+            write(output, name);
+        }
+        output.writeBoolean(results.isComplete());
+    }
+
+    /** Returns whether a message is a {@link Candidacy}, without decoding it. */
+    public static boolean isCandidacy(ByteBuffer message) {
+        return message.remaining() > 1 && message.get(message.position() + 1) == CANDIDACY;
+    }
+
+    /** Decodes a message, or returns nothing if it is malformed. Drops keys that nodes must not share. */
+    public static Optional<Message> decode(ByteBuffer message) {
+        byte[] bytes = new byte[message.remaining()];
+        message.get(message.position(), bytes);
+        try (DataInputStream input = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            if (input.readByte() != VERSION) {
+                return Optional.empty();
+            }
+            Message decoded = switch (input.readByte()) {
+                case STATE ->
+                    new State(
+                            input.readInt(),
+                            input.readLong(),
+                            input.readLong(),
+                            input.readLong(),
+                            strings(input),
+                            steps(input),
+                            results(input));
+                case CHANGE -> new Change(input.readInt(), changes(input));
+                case HEALTH -> new Health(results(input));
+                case STEPS -> new Steps(steps(input));
+                case SETTLE -> new Settle(input.readInt());
+                case CANDIDACY -> CandidacyFormat.read(input);
+                default -> throw new IOException("unknown message kind");
+            };
+            return input.available() == 0 ? Optional.of(decoded) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    static String text(DataInputStream input) throws IOException {
+        int length = input.readInt();
+        if (length < 0 || length > Math.min(input.available(), MAX_TEXT_BYTES)) {
+            throw new IOException("invalid string length of " + length + " bytes");
+        }
+        return new String(input.readNBytes(length), StandardCharsets.UTF_8);
+    }
+
+    private static SortedMap<String, String> strings(DataInputStream input) throws IOException {
+        SortedMap<String, String> strings = new TreeMap<>();
+        for (int left = input.readInt(); left > 0; left--) {
+            String key = text(input);
+            String value = text(input);
+            if (MapKeys.isShareable(key, value)) {
+                strings.put(key, value);
+            }
+        }
+        return strings;
+    }
+
+    /** Reads slow start steps, by {@code POOL/BACKEND}. */
+    private static SortedMap<String, Integer> steps(DataInputStream input) throws IOException {
+        SortedMap<String, Integer> steps = new TreeMap<>();
+        for (int left = input.readInt(); left > 0; left--) {
+            String backend = text(input);
+            int step = input.readInt();
+            if (backend.indexOf('/') < 0 || step < 1 || step > Agreement.STEPS) {
+                throw new IOException("step " + step + " of " + backend);
+            }
+            steps.put(backend, step);
+        }
+        return steps;
+    }
+
+    private static SortedMap<String, Optional<String>> changes(DataInputStream input) throws IOException {
+        SortedMap<String, Optional<String>> changes = new TreeMap<>();
+        for (int left = input.readInt(); left > 0; left--) {
+            String key = text(input);
+            Optional<String> value = input.readBoolean() ? Optional.of(text(input)) : Optional.empty();
+            if (MapKeys.isShareable(key, value.orElse(""))) {
+                changes.put(key, value);
+            }
+        }
+        return changes;
+    }
+
+    private static HealthResults results(DataInputStream input) throws IOException {
+        Set<String> dead = new TreeSet<>();
+        for (int left = input.readInt(); left > 0; left--) {
+            dead.add(text(input));
+        }
+        return new HealthResults(dead, input.readBoolean());
+    }
+}

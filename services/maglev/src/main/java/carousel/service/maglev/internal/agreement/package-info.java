@@ -1,0 +1,5 @@
+/** The messages of the balancer group, and the state that its members agree on. */
+@NullMarked
+package carousel.service.maglev.internal.agreement;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,133 @@
+package carousel.service.maglev.internal.config;
+
+import carousel.api.cmap.CmapValue;
+import carousel.api.cmap.Icmap;
+import carousel.text.value.Booleans;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The {@code maglev.*} keys in this node's cmap, where users write changes and read the agreed configuration. */
+public final class MapKeys {
+    public static final String PREFIX = "maglev.";
+
+    /**
+     * The key that names the route announcement program. That program runs as root, so nodes never exchange this key.
+     */
+    public static final String HOOK = "hook";
+
+    /** The prefix of the keys with the programs of health checks. Like {@link #HOOK}, they are never exchanged. */
+    public static final String COMMAND_PREFIX = "command.";
+
+    /**
+     * Nodes of release 0.2.0 reject a configuration with an unknown key. The key {@code pool.POOL.fallback} is
+     * therefore replicated under its deprecated name, {@code pool.POOL.last_resort}.
+     */
+    static final String REPLICATED_FALLBACK = "last_resort";
+
+    private static final Pattern FALLBACK_KEY = Pattern.compile("(pool\\.[^.]+\\.)fallback");
+    private static final Pattern REPLICATED_FALLBACK_KEY = Pattern.compile("(pool\\.[^.]+\\.)" + REPLICATED_FALLBACK);
+
+    /** The keys that {@link KeyReader#flag} reads. Release 0.3.0 accepts only {@code yes} and {@code no} for them. */
+    private static final Pattern BOOLEAN_KEY = Pattern.compile(
+            "persistent|check\\.[^.]+\\.verify|vip\\.[^.]+\\.(conn|frag)|floating\\.[^.]+\\.preempt|pool\\.[^.]+\\.snat");
+
+    private final Icmap map;
+
+    public MapKeys(Icmap map) {
+        this.map = map;
+    }
+
+    private static boolean namesProgram(String key) {
+        return key.equals(HOOK) || key.startsWith(COMMAND_PREFIX);
+    }
+
+    /** Returns whether a key from another node is acceptable: it must not name a program, and must fit into cmap. */
+    public static boolean isShareable(String key, String value) {
+        return !namesProgram(key)
+                && KeyReader.isWellFormed(key)
+                && value.indexOf('\0') < 0
+                && value.getBytes(StandardCharsets.UTF_8).length <= Icmap.MAX_VALUE_BYTES;
+    }
+
+    /** Returns the keys that the nodes replicate, without the prefix. */
+    public SortedMap<String, String> read() {
+        Map<String, String> keys = new HashMap<>();
+        map.entries(PREFIX).forEach((key, value) -> keys.put(key, value.toString()));
+        return replicated(keys);
+    }
+
+    /** Selects the {@code maglev.*} keys that nodes replicate, and converts them to the form used on the wire. */
+    static SortedMap<String, String> replicated(Map<String, String> all) {
+        SortedMap<String, String> keys = new TreeMap<>();
+        all.forEach((key, value) -> {
+            if (!key.startsWith(PREFIX)) {
+                return;
+            }
+            String name = key.substring(PREFIX.length());
+            Matcher fallback = FALLBACK_KEY.matcher(name);
+            if (fallback.matches()) {
+                keys.put(fallback.group(1) + REPLICATED_FALLBACK, value); // overrides the deprecated key
+            } else if (BOOLEAN_KEY.matcher(name).matches()) {
+                keys.put(
+                        name,
+                        Booleans.parse(value).map(isSet -> isSet ? "yes" : "no").orElse(value));
+            } else {
+                keys.putIfAbsent(name, value);
+            }
+        });
+        keys.keySet().removeIf(MapKeys::namesProgram);
+        return keys;
+    }
+
+    /** Returns the changes that turn one set of keys into the other. An empty value is a deletion. */
+    public static SortedMap<String, Optional<String>> difference(
+            SortedMap<String, String> from, SortedMap<String, String> to) {
+        SortedMap<String, Optional<String>> changes = new TreeMap<>();
+        from.keySet().stream().filter(key -> !to.containsKey(key)).forEach(key -> changes.put(key, Optional.empty()));
+        to.forEach((key, value) -> {
+            if (!value.equals(from.get(key))) {
+                changes.put(key, Optional.of(value));
+            }
+        });
+        return changes;
+    }
+
+    /** Writes only the keys that the group has changed, so that pending local changes of other keys are kept. */
+    public void applyChanges(SortedMap<String, String> before, SortedMap<String, String> agreed) {
+        Map<String, CmapValue> values = new HashMap<>();
+        difference(before, agreed).forEach((key, value) -> {
+            String localKey = localKey(key);
+            if (!localKey.equals(PREFIX + key)) {
+                map.delete(PREFIX + key); // drop the deprecated alias, or its stale value could reappear
+            }
+            CmapValue present = map.get(localKey);
+            if (value.isEmpty()) {
+                map.delete(localKey);
+            } else if (present == null || !present.toString().equals(value.get())) {
+                values.put(localKey, CmapValue.of(value.get()));
+            }
+        });
+        map.setAll(values);
+    }
+
+    /**
+     * Returns the local cmap name of a replicated key. A pool's deprecated {@code last_resort} key maps to its {@code
+     * fallback} key if the latter exists in the local cmap.
+     */
+    private String localKey(String key) {
+        Matcher deprecated = REPLICATED_FALLBACK_KEY.matcher(key);
+        if (deprecated.matches()) {
+            String current = PREFIX + deprecated.group(1) + "fallback";
+            if (map.get(current) != null) {
+                return current;
+            }
+        }
+        return PREFIX + key;
+    }
+}

@@ -1,0 +1,176 @@
+package carousel.service.maglev.internal.config;
+
+import static carousel.service.maglev.internal.config.ConfigurationParser.MAX_INTERVAL_MILLIS;
+import static carousel.service.maglev.internal.config.ConfigurationParser.MAX_PORT;
+
+import carousel.api.config.AddressText;
+import carousel.api.maglev.Backend.Encapsulation;
+import carousel.service.maglev.internal.config.Configuration.AdminState;
+import carousel.service.maglev.internal.config.Configuration.BackendSettings;
+import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.health.Check;
+import carousel.service.maglev.internal.table.MaglevTable;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Parses the keys {@code maglev.pool.*}. */
+public final class PoolKeys {
+    private static final int MAX_NAME_BYTES = 128;
+    private static final Comparator<String> BY_BYTES =
+            Comparator.comparing(name -> name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
+    private final KeyReader keys;
+    private final Map<String, Check> checks;
+
+    PoolKeys(KeyReader keys, Map<String, Check> checks) {
+        this.keys = keys;
+        this.checks = checks;
+    }
+
+    /** Returns the pools by name. */
+    Map<String, PoolSettings> parse() throws InvalidConfigurationException {
+        int tableSize = tableSize("table_size", MaglevTable.DEFAULT_SIZE);
+        Map<String, PoolSettings> pools = new TreeMap<>();
+        for (String name : keys.sections("pool.")) {
+            pools.put(name, pool(name, tableSize));
+        }
+        checkFallbacks(pools);
+        return pools;
+    }
+
+    private int tableSize(String key, int defaultSize) throws InvalidConfigurationException {
+        int size = keys.number(key, defaultSize, MaglevTable.MIN_SIZE, MaglevTable.MAX_SIZE);
+        if (!MaglevTable.isValidSize(size)) {
+            throw KeyReader.invalid(key, Integer.toString(size), "a prime, such as 65537 or 655373");
+        }
+        return size;
+    }
+
+    private PoolSettings pool(String name, int tableSize) throws InvalidConfigurationException {
+        String prefix = "pool." + name + ".";
+        int size = tableSize(prefix + "table_size", tableSize);
+        List<BackendSettings> backends = backends(prefix, name);
+        if (backends.size() > size) {
+            throw new InvalidConfigurationException("The pool " + name + " has " + backends.size()
+                    + " backends and a table of " + size + " slots; set a larger maglev." + prefix + "table_size.");
+        }
+        PoolSettings pool = new PoolSettings(
+                name,
+                size,
+                backends,
+                checkOf(prefix, name),
+                keys.number(prefix + "slow_start_ms", 0, 0, MAX_INTERVAL_MILLIS),
+                keys.has(prefix + MapKeys.REPLICATED_FALLBACK)
+                        ? keys.text(prefix + MapKeys.REPLICATED_FALLBACK, "")
+                        : null,
+                keys.flag(prefix + "snat", false));
+        checkTranslation(pool);
+        return pool;
+    }
+
+    /** Returns the listed backends and those with keys of their own. Keys of a listed backend refine its entry. */
+    private List<BackendSettings> backends(String prefix, String pool) throws InvalidConfigurationException {
+        Encapsulation encapsulation = keys.choice(prefix + "encap", Encapsulation.GRE, Encapsulation.class);
+        int port = keys.number(prefix + "port", 0, 0, MAX_PORT);
+        Map<String, BackendSettings> backends = new TreeMap<>(BY_BYTES);
+        for (String text : keys.list(prefix + "backends", "")) {
+            InetAddress address = KeyReader.literal(prefix + "backends", text);
+            String name = AddressText.of(address);
+            if (backends.put(name, new BackendSettings(name, address, 1, AdminState.UP, encapsulation, port)) != null) {
+                throw duplicate(pool, name);
+            }
+        }
+        for (String name : keys.names(prefix + "backend.")) {
+            BackendSettings backend = backend(prefix + "backend.", name, encapsulation, port);
+            BackendSettings listed = backends.put(name, backend);
+            if (listed != null && !listed.address().equals(backend.address())) {
+                throw duplicate(pool, name);
+            }
+        }
+        return List.copyOf(backends.values());
+    }
+
+    private static InvalidConfigurationException duplicate(String pool, String backend) {
+        return new InvalidConfigurationException(
+                "The pool " + pool + " has the backend " + backend + " twice; remove one entry.");
+    }
+
+    private BackendSettings backend(String prefix, String name, Encapsulation encapsulation, int port)
+            throws InvalidConfigurationException {
+        if (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
+            throw KeyReader.invalid(prefix + name, name, "a name of at most 128 bytes");
+        }
+        String key = prefix + name + ".";
+        return new BackendSettings(
+                name,
+                keys.address(key + "addr", name),
+                keys.number(key + "weight", 1, 0, MaglevTable.MAX_WEIGHT),
+                keys.choice(key + "state", AdminState.UP, AdminState.class),
+                keys.choice(key + "encap", encapsulation, Encapsulation.class),
+                keys.number(key + "port", port, 0, MAX_PORT));
+    }
+
+    private @Nullable Check checkOf(String prefix, String pool) throws InvalidConfigurationException {
+        boolean isNamed = keys.has(prefix + "check");
+        String name = keys.text(prefix + "check", pool);
+        Check check = checks.get(name);
+        if (isNamed && check == null && !name.equals("none")) {
+            throw KeyReader.invalid(prefix + "check", name, "none or the name of a section in maglev.check");
+        }
+        return check;
+    }
+
+    private static void checkTranslation(PoolSettings pool) throws InvalidConfigurationException {
+        long translated = pool.backends().stream()
+                .filter(backend -> backend.encapsulation() == Encapsulation.NAT)
+                .count();
+        boolean needsNat = pool.snat() || pool.backends().stream().anyMatch(backend -> backend.port() != 0);
+        if (translated > 0 && (translated < pool.backends().size() || pool.fallback() != null)) {
+            throw new InvalidConfigurationException("The pool " + pool.name()
+                    + " combines encap nat with another encap or a fallback pool; use nat for all backends or none.");
+        }
+        if (needsNat && translated < pool.backends().size()) {
+            throw new InvalidConfigurationException("The pool " + pool.name()
+                    + " sets port or snat, which only NAT can do; set maglev.pool." + pool.name() + ".encap to nat.");
+        }
+    }
+
+    /** Requires GRE for fallback pools, because only GRE can mark a packet as already redirected. */
+    private static void checkFallbacks(Map<String, PoolSettings> pools) throws InvalidConfigurationException {
+        for (PoolSettings pool : pools.values()) {
+            String name = pool.fallback();
+            if (name == null) {
+                continue;
+            }
+            PoolSettings other = pools.get(name);
+            if (other == null
+                    || other.equals(pool)
+                    || other.backends().stream().anyMatch(backend -> backend.encapsulation() != Encapsulation.GRE)) {
+                throw KeyReader.invalid(
+                        "pool." + pool.name() + ".fallback (or last_resort)",
+                        name,
+                        "the name of another pool whose backends all use encap gre");
+            }
+        }
+    }
+
+    /** Returns the names of the backends in the value of a pool's key {@code backends}. */
+    public static List<String> listedNames(String list) {
+        return KeyReader.split(list).stream().map(PoolKeys::canonical).toList();
+    }
+
+    /** Returns the usual notation of an address, or any other string unchanged. */
+    public static String canonical(String text) {
+        try {
+            return AddressText.of(KeyReader.literal("", text));
+        } catch (InvalidConfigurationException notAnAddress) {
+            return text;
+        }
+    }
+}

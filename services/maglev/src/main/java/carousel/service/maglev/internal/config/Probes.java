@@ -1,0 +1,93 @@
+package carousel.service.maglev.internal.config;
+
+import carousel.api.maglev.Backend.Encapsulation;
+import carousel.api.maglev.VirtualAddress;
+import carousel.service.maglev.internal.config.Configuration.BackendSettings;
+import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.health.Check;
+import carousel.service.maglev.internal.health.Probe;
+import carousel.service.maglev.internal.health.ServicePath;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Derives the probes that a node runs from the configuration. */
+public final class Probes {
+    private static final String FLOATING_PREFIX = "floating/";
+
+    private Probes() {}
+
+    public static Collection<Probe> of(Configuration configuration, int nodeId) {
+        Map<String, Probe> probes = new TreeMap<>();
+        for (PoolSettings pool : configuration.pools().values()) {
+            Check check = pool.check();
+            if (check == null) {
+                continue;
+            }
+            Optional<VirtualAddress> address = addressToCheck(configuration, pool, check);
+            for (BackendSettings backend : pool.backends()) {
+                // With NAT, the backend's own address is the real path.
+                List<ServicePath> paths = address.filter(found -> backend.encapsulation() != Encapsulation.NAT).stream()
+                        .map(found -> path(configuration, nodeId, found, backend))
+                        .toList();
+                Probe probe = new Probe(Probe.name(check, backend.address()), check, backend.address(), paths);
+                probes.merge(probe.name(), probe, Probes::merge);
+            }
+        }
+        configuration.floating().forEach(floating -> floating.probes().forEach(own -> probes.put(own.name(), own)));
+        return probes.values();
+    }
+
+    static Probe ofFloating(String floating, Check check, InetAddress address) {
+        return new Probe(FLOATING_PREFIX + floating + "/" + Probe.name(check, address), check, address, List.of());
+    }
+
+    /** Returns whether the probe checks a backend. The result of any other probe concerns only this node. */
+    public static boolean isVotedOn(Probe probe) {
+        return !probe.name().startsWith(FLOATING_PREFIX);
+    }
+
+    /**
+     * Selects the pool's virtual address that the check names, or else the first one that serves the check's port, or
+     * else the first one. Checking all of them would take the pool down when an address is added before the backends
+     * have it.
+     */
+    private static Optional<VirtualAddress> addressToCheck(
+            Configuration configuration, PoolSettings pool, Check check) {
+        List<VirtualAddress> own = configuration.addresses().stream()
+                .filter(address -> address.pool().equals(pool.name()))
+                .toList();
+        return own.stream()
+                .filter(address -> address.name().equals(check.vip()))
+                .findFirst()
+                .or(() -> own.stream()
+                        .filter(address -> check.isServedBy(address.protocol(), address.port()))
+                        .findFirst())
+                .or(() -> own.stream().findFirst());
+    }
+
+    private static ServicePath path(
+            Configuration configuration, int nodeId, VirtualAddress address, BackendSettings backend) {
+        return new ServicePath(
+                address.address(),
+                address.protocol(),
+                address.port(),
+                backend.encapsulation(),
+                backend.address() instanceof Inet4Address
+                        ? configuration.tunnels4().get(nodeId)
+                        : configuration.tunnels6().get(nodeId),
+                configuration.guePort());
+    }
+
+    private static Probe merge(Probe first, Probe second) {
+        List<ServicePath> paths = Stream.concat(first.paths().stream(), second.paths().stream())
+                .distinct()
+                .toList();
+        return new Probe(first.name(), first.check(), first.address(), paths);
+    }
+}

@@ -1,8 +1,0 @@
-package carousel.service.maglev.internal.control;
-
-/**
- * This node's own verdict on a backend, which may differ from the verdict of the majority.
- *
- * @param detail why the backend is dead, or what the check could not prove for a live one; otherwise empty
- */
-public record Finding(boolean isAlive, String detail) {}

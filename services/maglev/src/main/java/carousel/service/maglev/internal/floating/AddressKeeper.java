@@ -1,0 +1,179 @@
+package carousel.service.maglev.internal.floating;
+
+import carousel.api.process.DaemonThreads;
+import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.plane.FloatingNetwork;
+import carousel.service.maglev.internal.reconcile.Problem;
+import carousel.service.maglev.internal.reconcile.Readiness;
+import carousel.service.maglev.internal.reconcile.ReconcileStep;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves this node's floating addresses by running {@link FloatingPass}es. It has its own thread, which starts with the
+ * first floating address, so that building a large lookup table delays neither a takeover nor the renewal of a lease.
+ */
+public final class AddressKeeper implements ReconcileStep, FloatingHost {
+    private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
+
+    /** The interval of the passes while the node probes, announces, renews leases or watches an application. */
+    private static final long BUSY_INTERVAL_MILLIS = 250;
+
+    /** The reconcile loop normally triggers a pass before this time. */
+    private static final long IDLE_INTERVAL_MILLIS = 1500;
+
+    private static final long STOP_TIMEOUT_MILLIS = 5000;
+
+    /** An assignment expires after this time, because the other nodes evict a node whose event loop hangs. */
+    private static final long ASSIGNMENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** For this long after the node has served a balanced address, neighbours may still send its packets here. */
+    private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final OwnerRequirements requirements;
+    private final BooleanSupplier isQuorate;
+    private final Consumer<Ability> abilityChanged;
+    private final Runnable problemsChanged;
+    private final Semaphore wakeups = new Semaphore(0);
+    private final FloatingPass.Memory memory = new FloatingPass.Memory();
+    private volatile int nodeId;
+    private volatile @Nullable Readiness readiness;
+    private volatile Assignment assignment = Assignment.NONE;
+    private volatile long assignedNanos;
+    private volatile Ability ability = Ability.NONE;
+    private volatile List<Problem> problems = List.of();
+    private volatile long forwardsUntilNanos = System.nanoTime();
+    private volatile boolean isStopped;
+
+    /** Confined to the installer thread. */
+    private @Nullable Thread thread;
+
+    /** The quorum query and both listeners are called on the keeper's thread and must not block. */
+    public AddressKeeper(
+            OwnerRequirements requirements,
+            BooleanSupplier isQuorate,
+            Consumer<Ability> abilityChanged,
+            Runnable problemsChanged) {
+        this.isQuorate = isQuorate;
+        this.requirements = requirements;
+        this.abilityChanged = abilityChanged;
+        this.problemsChanged = problemsChanged;
+    }
+
+    public void setNodeId(int newNodeId) {
+        nodeId = newNodeId;
+    }
+
+    public Ability ability() {
+        return ability;
+    }
+
+    @Override
+    public void assign(Assignment next) {
+        assignedNanos = System.nanoTime();
+        if (!next.equals(assignment)) {
+            assignment = next;
+            wakeups.release();
+        }
+    }
+
+    @Override
+    public List<Problem> reconcile(Readiness now) {
+        readiness = now;
+        if (thread != null) {
+            wakeups.release();
+        } else if (!now.configuration().floating().isEmpty()) {
+            thread = DaemonThreads.start("maglev-floating", this::run);
+        }
+        return problems;
+    }
+
+    private void run() {
+        try {
+            while (!isStopped) {
+                wakeups.drainPermits();
+                long intervalMillis = pass() ? BUSY_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
+                var unused = isStopped || wakeups.tryAcquire(intervalMillis, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("The service is stopping", e);
+        }
+        pass();
+    }
+
+    /** Runs a pass, and returns whether the next one is needed soon. */
+    private boolean pass() {
+        Readiness now = readiness;
+        if (now == null) {
+            return false;
+        }
+        List<FloatingSettings> wanted = now.configuration().floating().stream()
+                .filter(floating -> !isStopped && floating.priority(nodeId) > 0)
+                .toList();
+        boolean hasApplication =
+                wanted.stream().anyMatch(floating -> !floating.application().isEmpty());
+        if (hasApplication) {
+            requirements.poll();
+        }
+        // After a pause of the process, this thread can run before the event loop has withdrawn the assignment.
+        boolean isCurrent = System.nanoTime() - assignedNanos < ASSIGNMENT_NANOS
+                && (assignment.owned().isEmpty() || isQuorate.getAsBoolean());
+        try (FloatingNetwork network = FloatingNetwork.open()) {
+            FloatingPass pass = new FloatingPass(memory, network, now, isCurrent ? assignment : Assignment.NONE);
+            wanted.forEach(floating -> pass.visit(floating, requirements.of(floating, now.findings())));
+            pass.finish();
+            if (pass.servesBalancedAddress()) {
+                forwardsUntilNanos = System.nanoTime() + HANDOVER_NANOS;
+            }
+            publish(pass.ability(), pass.problems());
+            return hasApplication || pass.isBusy();
+        } catch (IOException | RuntimeException | LinkageError e) {
+            LOG.debug("A pass over the floating addresses has failed", e);
+            memory.ports.closeAll();
+            Map<String, Fitness> unfit = wanted.stream()
+                    .collect(Collectors.toMap(
+                            FloatingSettings::name,
+                            floating -> new Fitness(0, floating.addresses().size(), false)));
+            publish(
+                    new Ability(unfit, ability.presence()),
+                    List.of(new Problem("floating", "This node cannot serve floating addresses: " + e)));
+            return false;
+        }
+    }
+
+    private void publish(Ability newAbility, List<Problem> newProblems) {
+        if (!newAbility.equals(ability)) {
+            ability = newAbility;
+            abilityChanged.accept(newAbility);
+        }
+        if (!newProblems.equals(problems)) {
+            problems = newProblems;
+            problemsChanged.run();
+        }
+    }
+
+    /** Releases the addresses even if a plane keeps forwarding, because only a running node can answer for them. */
+    @Override
+    public boolean release(boolean keepsForwarding) {
+        isStopped = true;
+        Thread running = thread;
+        if (running != null) {
+            wakeups.release();
+            try {
+                running.join(STOP_TIMEOUT_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return System.nanoTime() - forwardsUntilNanos < 0;
+    }
+}

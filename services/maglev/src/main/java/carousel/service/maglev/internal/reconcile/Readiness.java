@@ -1,0 +1,187 @@
+package carousel.service.maglev.internal.reconcile;
+
+import carousel.api.config.AddressText;
+import carousel.api.maglev.Backend;
+import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.PlaneStatus;
+import carousel.api.maglev.Pool;
+import carousel.api.maglev.VirtualAddress;
+import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.health.Check;
+import carousel.service.maglev.internal.health.Probe;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Decides for each virtual address whether this node can forward its packets now. Immutable. */
+public final class Readiness {
+    /** Whether this node can forward an address, from worst to best. */
+    public enum Level {
+        BLOCKED,
+        /** This node's first health checks are still running. */
+        PENDING,
+        READY
+    }
+
+    /**
+     * The readiness of one address.
+     *
+     * @param reason why the address is not ready, with the remedy; otherwise empty
+     */
+    public record Status(Level level, String reason) {
+        public static final Status READY = new Status(Level.READY, "");
+
+        public static Status blocked(String reason) {
+            return new Status(Level.BLOCKED, reason);
+        }
+    }
+
+    private final ForwardingState state;
+    private final Configuration configuration;
+    private final Map<String, Finding> findings;
+    private final Map<InetAddress, Status> addresses = new LinkedHashMap<>();
+
+    Readiness(
+            ForwardingState state,
+            Configuration configuration,
+            Map<String, Finding> findings,
+            Collection<PlaneStatus> planes) {
+        this.state = state;
+        this.configuration = configuration;
+        this.findings = findings;
+        Set<InetAddress> forwardable = PlaneStatus.forwardable(planes);
+        Map<InetAddress, List<Pool>> pools = new LinkedHashMap<>();
+        for (VirtualAddress address : state.addresses()) {
+            List<Pool> ofAddress = pools.computeIfAbsent(address.address(), key -> new ArrayList<>());
+            servingPool(state.poolOf(address)).ifPresent(ofAddress::add);
+        }
+        Map<String, Status> byPool = new HashMap<>();
+        pools.forEach((address, serving) -> addresses.put(
+                address,
+                forwardable.contains(address)
+                        ? worst(serving, byPool)
+                        : Status.blocked("No data plane can forward it. Fix the problems of the data planes.")));
+    }
+
+    /** Returns the pool or fallback pool that gets new flows, according to all balancers. */
+    private Optional<Pool> servingPool(Pool pool) {
+        if (pool.table().size() > 0) {
+            return Optional.of(pool);
+        }
+        return Optional.ofNullable(pool.fallback())
+                .map(state.pools()::get)
+                .filter(fallback -> fallback.table().size() > 0);
+    }
+
+    /**
+     * Combines the pools behind the ports of one address. A pool that is down for all balancers is not among them,
+     * because no other node could do better. A pool that only this node cannot reach blocks the address.
+     */
+    private Status worst(List<Pool> serving, Map<String, Status> byPool) {
+        return serving.stream()
+                .map(pool -> byPool.computeIfAbsent(pool.name(), name -> of(pool)))
+                .min(Comparator.comparing(Status::level))
+                .orElse(Status.blocked("No backend is up. Repair or enable a backend."));
+    }
+
+    private Status of(Pool pool) {
+        if (checkOf(pool) == null) {
+            return Status.READY;
+        }
+        boolean isPending = false;
+        String example = "";
+        for (Backend backend : pool.backends()) {
+            if (backend.state() == Backend.State.UP) {
+                Optional<Finding> finding = finding(pool, backend);
+                if (finding.isEmpty()) {
+                    isPending = true;
+                } else if (finding.get().isAlive()) {
+                    return Status.READY;
+                } else if (example.isEmpty()) {
+                    example = AddressText.of(backend.address()) + ": "
+                            + finding.get().detail();
+                }
+            }
+        }
+        return isPending
+                ? new Status(Level.PENDING, "The first health checks of pool " + pool.name() + " are running.")
+                : Status.blocked("This node reaches no backend of pool " + pool.name() + " (" + example
+                        + "). Check the network between this node and the backends.");
+    }
+
+    private @Nullable Check checkOf(Pool pool) {
+        PoolSettings settings = configuration.pools().get(pool.name());
+        return settings == null ? null : settings.check();
+    }
+
+    /** Returns whether the pool has a health check. */
+    public boolean isChecked(Pool pool) {
+        return checkOf(pool) != null;
+    }
+
+    /** Returns this node's own verdict on a backend, unless the backend has no check or no result yet. */
+    public Optional<Finding> finding(Pool pool, Backend backend) {
+        return Optional.ofNullable(checkOf(pool)).map(check -> findings.get(Probe.name(check, backend.address())));
+    }
+
+    /** Returns the readiness of an address. An address that this node does not balance is blocked. */
+    public Status of(InetAddress address) {
+        return addresses.getOrDefault(address, Status.blocked("This node does not balance the address."));
+    }
+
+    /** Returns the readiness of all addresses that this node balances. */
+    public Map<InetAddress, Status> addresses() {
+        return Collections.unmodifiableMap(addresses);
+    }
+
+    /** Returns the blocked addresses, and the pools whose checks cannot prove the clients' path. */
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        addresses.forEach((address, status) -> {
+            if (status.level() == Level.BLOCKED) {
+                problems.add(new Problem(AddressText.of(address), "Not served by this node. " + status.reason()));
+            }
+        });
+        for (String name : configuration.pools().keySet()) {
+            Optional.ofNullable(state.pools().get(name))
+                    .flatMap(this::unprovenPath)
+                    .ifPresent(problems::add);
+        }
+        return problems;
+    }
+
+    private Optional<Problem> unprovenPath(Pool pool) {
+        return pool.backends().stream()
+                .flatMap(backend -> finding(pool, backend).stream())
+                .filter(finding -> finding.isAlive() && !finding.detail().isEmpty())
+                .findFirst()
+                .map(finding -> new Problem(
+                        "pool " + pool.name(),
+                        "The health check cannot prove the clients' path (" + finding.detail()
+                                + "). Fix that, or set the check's key via to backend."));
+    }
+
+    /** Returns the state that the data planes have. */
+    public ForwardingState state() {
+        return state;
+    }
+
+    public Configuration configuration() {
+        return configuration;
+    }
+
+    /** Returns this node's own health check results, by probe name. */
+    public Map<String, Finding> findings() {
+        return findings;
+    }
+}

@@ -1,0 +1,200 @@
+package carousel.service.maglev.internal.agreement;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.cpg.GroupMember;
+import carousel.service.maglev.internal.config.InvalidConfigurationException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Tests group members whose messages are delivered manually. */
+class AgreementTest {
+    private static final Set<String> DEAD = Set.of("web 10.77.0.11");
+
+    /** A member with its sent messages and the number of its discarded proposals. */
+    private static final class Member implements Agreement.Listener {
+        final GroupMember id;
+        final List<ByteBuffer> sent = new ArrayList<>();
+        final Agreement agreement;
+        int overtaken;
+
+        Member(int nodeId, String mtu) throws InvalidConfigurationException {
+            id = new GroupMember(nodeId, 100);
+            agreement = new Agreement(new TreeMap<>(Map.of("mtu", mtu)), () -> 0, sent::add, this);
+        }
+
+        @Override
+        public void agreed(AgreedState now) {
+            // the tests read the state directly
+        }
+
+        @Override
+        public void proposalDiscarded() {
+            overtaken++;
+        }
+
+        void propose(String mtu) {
+            agreement.propose(new TreeMap<>(Map.of("mtu", Optional.of(mtu))));
+        }
+
+        String mtu() {
+            return agreement.agreed().keys().getOrDefault("mtu", "");
+        }
+    }
+
+    private static void changeMembership(boolean memberJoined, Member... members) {
+        List<GroupMember> ids = ids(members);
+        for (Member member : members) {
+            member.agreement.membershipChanged(ids, ids, memberJoined);
+        }
+        deliver(members);
+    }
+
+    private static List<GroupMember> ids(Member... members) {
+        List<GroupMember> ids = new ArrayList<>();
+        for (Member member : members) {
+            ids.add(member.id);
+        }
+        return ids;
+    }
+
+    /** Delivers these members' messages to each other until none is left. */
+    private static void deliver(Member... members) {
+        for (boolean isQuiet = false; !isQuiet; ) {
+            isQuiet = true;
+            for (Member sender : members) {
+                List<ByteBuffer> messages = List.copyOf(sender.sent);
+                sender.sent.clear();
+                for (ByteBuffer message : messages) {
+                    isQuiet = false;
+                    for (Member receiver : members) {
+                        receiver.agreement.delivered(sender.id, message);
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void discardsChangeProposedToEarlierMembership() throws InvalidConfigurationException {
+        Member first = new Member(1, "1500");
+        Member second = new Member(2, "1500");
+        changeMembership(true, first, second);
+        second.propose("1400");
+        changeMembership(false, second);
+        assertEquals("1500", second.mtu(), "quorum may have gone with the other one");
+        assertEquals(1, second.overtaken);
+        second.propose("1300");
+        deliver(second);
+        assertEquals("1300", second.mtu());
+    }
+
+    /** An isolated node may still receive messages. However many they are, a change made with quorum is newer. */
+    @Test
+    void prefersChangeMadeAfterPartition() throws InvalidConfigurationException {
+        Member first = new Member(1, "1500");
+        Member second = new Member(2, "1500");
+        Member lost = new Member(3, "1500");
+        changeMembership(true, first, second, lost);
+        for (int mtu = 1301; mtu <= 1310; mtu++) {
+            lost.propose(Integer.toString(mtu));
+            deliver(lost);
+        }
+        assertEquals("1310", lost.mtu());
+        changeMembership(false, lost);
+        changeMembership(false, first, second);
+        first.propose("1400");
+        deliver(first, second);
+        changeMembership(true, first, second, lost);
+        assertEquals("1400", first.mtu());
+        assertEquals("1400", lost.mtu());
+        assertEquals(first.agreement.agreed(), lost.agreement.agreed());
+    }
+
+    /** Such a change is kept if no other change was made meanwhile. */
+    @Test
+    void adoptsChangeThatOnlyOneMemberReceived() throws InvalidConfigurationException {
+        Member first = new Member(1, "1500");
+        Member lost = new Member(2, "1500");
+        changeMembership(true, first, lost);
+        lost.propose("1400");
+        deliver(lost);
+        changeMembership(false, lost);
+        changeMembership(false, first);
+        changeMembership(true, first, lost);
+        assertEquals("1400", first.mtu());
+    }
+
+    @Test
+    void nodeWithoutResultsDoesNotReviveBackends() throws InvalidConfigurationException {
+        Member first = new Member(1, "1500");
+        first.agreement.report(new HealthResults(DEAD, true));
+        changeMembership(true, first);
+        assertEquals(DEAD, first.agreement.agreed().dead());
+        Member second = new Member(2, "1500");
+        changeMembership(true, first, second);
+        assertEquals(DEAD, first.agreement.agreed().dead());
+        second.agreement.report(new HealthResults(Set.of(), true));
+        deliver(first, second);
+        assertEquals(Set.of(), first.agreement.agreed().dead(), "one of two is no majority");
+        assertEquals(first.agreement.agreed(), second.agreement.agreed());
+    }
+
+    @Test
+    void countsResultsReportedDuringStateExchange() throws InvalidConfigurationException {
+        Member first = new Member(1, "1500");
+        Member second = new Member(2, "1500");
+        List<GroupMember> ids = ids(first, second);
+        first.agreement.membershipChanged(ids, ids, true);
+        second.agreement.membershipChanged(ids, ids, true);
+        first.agreement.report(new HealthResults(DEAD, true));
+        assertFalse(first.agreement.isSettled());
+        deliver(first, second);
+        assertTrue(first.agreement.isSettled());
+        assertEquals(DEAD, second.agreement.agreed().dead());
+        assertEquals(first.agreement.agreed(), second.agreement.agreed());
+    }
+
+    /** An old balancer counts the observer, so it must be told that the exchange is over. */
+    @Test
+    void silentObserverDelaysNeitherOldNorNewBalancers() throws InvalidConfigurationException {
+        Member current = new Member(1, "1500");
+        Member old = new Member(2, "1500");
+        changeMembership(true, current, old);
+        List<GroupMember> all = List.of(current.id, old.id, new GroupMember(1001, 7));
+        current.agreement.membershipChanged(ids(current, old), all, true);
+        old.agreement.membershipChanged(all, all, true);
+        deliver(current, old);
+        assertTrue(current.agreement.isSettled() && old.agreement.isSettled());
+        old.propose("1400");
+        deliver(current, old);
+        assertEquals("1400", current.mtu());
+        assertEquals(old.agreement.agreed(), current.agreement.agreed());
+    }
+
+    @Test
+    void countsMemberWhoseStateArrivesLate() throws InvalidConfigurationException {
+        Member first = new Member(1, "1500");
+        Member late = new Member(2, "1500");
+        List<GroupMember> ids = ids(first, late);
+        first.agreement.membershipChanged(ids, ids, true);
+        late.agreement.membershipChanged(ids, ids, true);
+        List<ByteBuffer> held = List.copyOf(late.sent);
+        late.sent.clear();
+        assertTrue(first.agreement.settle());
+        deliver(first, late);
+        assertEquals(Set.of(1), first.agreement.agreed().nodes());
+        late.sent.addAll(held);
+        deliver(first, late);
+        assertEquals(Set.of(1, 2), first.agreement.agreed().nodes());
+        assertEquals(first.agreement.agreed(), late.agreement.agreed());
+    }
+}

@@ -1,0 +1,229 @@
+package carousel.service.maglev.internal.floating;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.cpg.GroupMember;
+import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.floating.ElectionNetwork.Node;
+import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
+import carousel.service.maglev.internal.packet.Packets;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ElectionTest {
+    private static final Fitness FIT = new Fitness(1, 1, false);
+    private static final Fitness UNFIT = new Fitness(0, 1, false);
+    private static final int NO_PREEMPTION = -1;
+
+    private static FloatingSettings floating(String name, Map<Integer, Integer> priorities, int preemptMillis) {
+        var address = new FloatingSettings.Address(Packets.address("192.0.2.10"), 32, true);
+        return new FloatingSettings(
+                name, List.of(address), List.of(), priorities, preemptMillis >= 0, preemptMillis, List.of(), "");
+    }
+
+    /** Starts three nodes, whose first checks finish one after another. */
+    private static ElectionNetwork three(int quorum, FloatingSettings... settings) {
+        ElectionNetwork network = new ElectionNetwork(quorum, List.of(settings));
+        IntStream.rangeClosed(1, 3).forEach(network::start);
+        for (Node node : network.nodes.values()) {
+            node.setFit();
+            network.settle();
+        }
+        return network;
+    }
+
+    private static List<Integer> owners(ElectionNetwork network, String... names) {
+        return Stream.of(names).flatMap(name -> network.owners(name).stream()).toList();
+    }
+
+    @Test
+    void highestPriorityWinsAndKeepsAddressWithoutPreemption() {
+        ElectionNetwork network = three(2, floating("a", Map.of(1, 0, 3, 200), NO_PREEMPTION));
+        assertEquals(List.of(3), network.owners("a"));
+        network.kill(3);
+        network.settle();
+        assertEquals(List.of(2), network.owners("a"));
+        network.start(3).setFit();
+        network.pass(60_000);
+        assertEquals(List.of(2), network.owners("a"));
+        network.node(2).setFitness("a", UNFIT);
+        network.node(3).setFitness("a", UNFIT);
+        network.settle();
+        assertEquals(List.of(), network.owners("a"), "priority 0 excludes node 1");
+    }
+
+    @Test
+    void preemptsAfterDelayWithoutInterruption() {
+        ElectionNetwork network = three(2, floating("a", Map.of(3, 200), 5000));
+        network.kill(3);
+        network.settle();
+        network.start(3).setFit();
+        network.pass(4000);
+        network.node(3).setFitness("a", UNFIT);
+        network.node(3).setFit();
+        network.pass(4000);
+        assertEquals(List.of(1), network.owners("a"));
+        network.pass(2000);
+        assertEquals(List.of(3), network.owners("a"));
+    }
+
+    @Test
+    void spreadsAddressesAndRebalancesOnlyWithPreemption() {
+        for (int preemptMillis : List.of(NO_PREEMPTION, 0)) {
+            ElectionNetwork network = three(
+                    2,
+                    floating("a", Map.of(), preemptMillis),
+                    floating("b", Map.of(), preemptMillis),
+                    floating("c", Map.of(1, 200), NO_PREEMPTION));
+            assertEquals(List.of(2, 3, 1), owners(network, "a", "b", "c"));
+            network.kill(2);
+            network.settle();
+            network.start(2).setFit();
+            network.settle();
+            assertEquals(List.of(preemptMillis == 0 ? 2 : 1, 3, 1), owners(network, "a", "b", "c"));
+        }
+    }
+
+    @Test
+    void firstChecksDelayOnlyFirstElectionAndOnlyForLimitedTime() {
+        ElectionNetwork network = new ElectionNetwork(2, List.of(floating("a", Map.of(), NO_PREEMPTION)));
+        IntStream.rangeClosed(1, 3).forEach(network::start);
+        network.node(1).setFit();
+        network.node(2).setFit();
+        network.pass(9000);
+        assertEquals(List.of(), network.owners("a"));
+        network.pass(2000);
+        assertEquals(List.of(1), network.owners("a"));
+        network.kill(1);
+        network.settle();
+        assertEquals(List.of(2), network.owners("a"));
+    }
+
+    @Test
+    void movesToNodeThatServesMoreAddressesButNotDuringChange() {
+        ElectionNetwork network = three(2, floating("a", Map.of(), NO_PREEMPTION));
+        network.node(2).setFitness("a", new Fitness(2, 2, false));
+        network.settle();
+        network.node(1).setFitness("a", new Fitness(1, 2, true));
+        network.settle();
+        assertEquals(List.of(1), network.owners("a"));
+        network.node(1).setFitness("a", new Fitness(1, 2, false));
+        network.settle();
+        assertEquals(List.of(2), network.owners("a"));
+    }
+
+    @Test
+    void bothSidesWithQuorumOwnAddressUntilTheyMerge() {
+        ElectionNetwork network = three(1, floating("a", Map.of(), NO_PREEMPTION));
+        network.partition(Set.of(1));
+        network.settle();
+        assertEquals(List.of(1, 2), network.owners("a"));
+        long exchanges = network.node(1).assignment.exchanges();
+        network.partition(Set.of());
+        network.settle();
+        assertEquals(List.of(1), network.owners("a"));
+        assertTrue(network.node(1).assignment.exchanges() > exchanges, "the owner announces again");
+        assertEquals(Map.of("a", Set.of(1L, 2L)), network.node(1).assignment.ownerMacs());
+    }
+
+    @Test
+    void doesNotWaitLongForEarlierRelease() {
+        ElectionNetwork network = three(2, floating("a", Map.of(), NO_PREEMPTION));
+        network.silent.add(new GroupMember(9, 9));
+        network.kill(1);
+        network.pass(500);
+        assertEquals(List.of(2), network.owners("a"));
+    }
+
+    @Test
+    void sendsNothingWithoutFloatingAddressesAndReleasesRemovedOnes() {
+        ElectionNetwork network = new ElectionNetwork(1, List.of());
+        Node node = network.start(1);
+        network.loop.advanceMillis(10_000);
+        assertTrue(node.outbox.isEmpty());
+        network.configure(List.of(floating("a", Map.of(), NO_PREEMPTION)));
+        node.setFit();
+        network.settle();
+        assertEquals(List.of(1), network.owners("a"));
+        network.configure(List.of());
+        assertEquals(List.of(), network.owners("a"));
+    }
+
+    @Test
+    void neverHasTwoOwnersAndAlwaysRecoversUnderRandomFaults() {
+        for (int seed = 0; seed < 40; seed++) {
+            Random random = new Random(seed);
+            List<FloatingSettings> settings = Stream.of("a", "b", "c")
+                    .map(name -> floating(
+                            name,
+                            IntStream.rangeClosed(1, 5)
+                                    .boxed()
+                                    .collect(Collectors.toMap(id -> id, id -> 50 * random.nextInt(4))),
+                            random.nextBoolean() ? random.nextInt(2000) : NO_PREEMPTION))
+                    .toList();
+            ElectionNetwork network = new ElectionNetwork(3, settings);
+            IntStream.rangeClosed(1, 5).forEach(id -> network.start(id).setFit());
+            for (int step = 1; step <= 300; step++) {
+                disturb(network, settings, random);
+                String when = "seed " + seed + ", step " + step;
+                settings.forEach(
+                        floating -> assertTrue(network.owners(floating.name()).size() <= 1, when));
+                if (step % 50 == 0) {
+                    network.pass(11_000);
+                    settings.forEach(floating -> assertSettled(network, floating, when));
+                }
+            }
+        }
+    }
+
+    private static void disturb(ElectionNetwork network, List<FloatingSettings> settings, Random random) {
+        int id = 1 + random.nextInt(5);
+        Node node = network.nodes.get(id);
+        if (node == null) {
+            network.start(id).setFit();
+            return;
+        }
+        switch (random.nextInt(30)) {
+            case 0 -> network.kill(id);
+            case 1 -> network.partition(random.ints(3, 1, 6).boxed().collect(Collectors.toSet()));
+            case 2 -> network.partition(Set.of());
+            case 3, 4 ->
+                node.setFitness(
+                        settings.get(random.nextInt(settings.size())).name(),
+                        new Fitness(random.nextInt(2), 1, random.nextInt(4) == 0));
+            case 5 -> network.loop.advanceMillis(random.nextInt(6000));
+            default -> network.deliverFrom(node);
+        }
+    }
+
+    private static void assertSettled(ElectionNetwork network, FloatingSettings floating, String when) {
+        String name = floating.name();
+        List<Node> quorate =
+                network.nodes.values().stream().filter(node -> node.isQuorate).toList();
+        List<Integer> eligible = quorate.stream()
+                .filter(node -> node.fitness.getOrDefault(name, UNFIT).usable() > 0)
+                .map(node -> node.member.nodeId())
+                .filter(id -> floating.priority(id) > 0)
+                .toList();
+        List<Integer> owners = network.owners(name);
+        assertEquals(Math.min(1, eligible.size()), owners.size(), when);
+        assertTrue(eligible.containsAll(owners), when);
+        OptionalInt owner = owners.stream().mapToInt(Integer::intValue).findAny();
+        for (Node node : quorate) {
+            node.elector.statuses().stream()
+                    .filter(status -> status.name().equals(name))
+                    .forEach(status -> assertEquals(owner, status.owner(), when));
+        }
+        if (floating.preempt()) {
+            eligible.forEach(id -> assertTrue(floating.priority(id) <= floating.priority(owners.get(0)), when));
+        }
+    }
+}
