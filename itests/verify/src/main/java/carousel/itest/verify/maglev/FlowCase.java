@@ -7,7 +7,7 @@ import carousel.api.maglev.LookupTable;
 import carousel.api.maglev.Verdict;
 import carousel.api.maglev.VirtualAddress.FlowKey;
 import carousel.service.maglev.internal.packet.SyntheticPacket;
-import carousel.service.maglev.internal.packet.ip.AddressLiteral;
+import carousel.service.maglev.internal.packet.ip.NumericAddress;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -58,7 +58,7 @@ final class FlowCase implements VectorCase {
     }
 
     private Verdict trace(JsonNode one, FlowKey flowKey, int[] slots) throws IOException {
-        InetAddress destination = AddressLiteral.parse(one.path("dst").asText());
+        InetAddress destination = NumericAddress.parse(one.path("dst").asText());
         int protocol = one.path("protocol").asInt();
         int port = one.path("dport").asInt();
         DataPlane plane = planes.get();
@@ -69,7 +69,7 @@ final class FlowCase implements VectorCase {
                 List.of(backend("a-others", "10.77.0.11"), backend(HIT, "10.77.0.12")),
                 new LookupTable(slots)));
         return plane.trace(SyntheticPacket.of(
-                AddressLiteral.parse(one.path("src").asText()),
+                NumericAddress.parse(one.path("src").asText()),
                 one.path("sport").asInt(),
                 destination,
                 port,
@@ -77,6 +77,6 @@ final class FlowCase implements VectorCase {
     }
 
     private static Backend backend(String name, String address) {
-        return new Backend(name, AddressLiteral.parse(address), Encapsulation.GRE, Backend.State.UP);
+        return new Backend(name, NumericAddress.parse(address), Encapsulation.GRE, Backend.State.UP);
     }
 }

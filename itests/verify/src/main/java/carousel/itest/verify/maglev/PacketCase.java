@@ -6,7 +6,7 @@ import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.Verdict;
 import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.packet.ip.AddressLiteral;
+import carousel.service.maglev.internal.packet.ip.NumericAddress;
 import carousel.service.maglev.internal.table.MaglevTable;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -32,7 +32,7 @@ final class PacketCase implements VectorCase {
         List<VirtualAddress> addresses = new ArrayList<>();
         for (JsonNode vip : config.path("vips")) {
             addresses.add(VectorState.service(
-                    AddressLiteral.parse(vip.path("address").asText()),
+                    NumericAddress.parse(vip.path("address").asText()),
                     vip.path("protocol").asInt(),
                     vip.path("port").asInt(),
                     FlowKey.FIVE_TUPLE));
@@ -45,7 +45,7 @@ final class PacketCase implements VectorCase {
         List<Backend> backends = sorted.stream()
                 .map(backend -> new Backend(
                         backend.path("name").asText(),
-                        AddressLiteral.parse(backend.path("address").asText()),
+                        NumericAddress.parse(backend.path("address").asText()),
                         encapsulation,
                         Backend.State.UP))
                 .toList();

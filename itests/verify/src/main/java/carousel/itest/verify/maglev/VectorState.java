@@ -9,7 +9,7 @@ import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.Echo;
 import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.packet.ip.AddressLiteral;
+import carousel.service.maglev.internal.packet.ip.NumericAddress;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -30,8 +30,8 @@ final class VectorState {
             String key, String tunnel, List<VirtualAddress> addresses, List<Backend> backends, LookupTable table) {
         ForwardingSettings settings = new ForwardingSettings(
                 HashKey.parse(key),
-                (Inet4Address) AddressLiteral.parse(tunnel),
-                (Inet6Address) AddressLiteral.parse("2001:db8:99::1"),
+                (Inet4Address) NumericAddress.parse(tunnel),
+                (Inet6Address) NumericAddress.parse("2001:db8:99::1"),
                 GUE_PORT,
                 MTU,
                 Integer.MAX_VALUE,

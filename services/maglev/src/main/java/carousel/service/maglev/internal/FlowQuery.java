@@ -2,7 +2,7 @@ package carousel.service.maglev.internal;
 
 import carousel.api.maglev.ForwardingState;
 import carousel.service.maglev.internal.packet.SyntheticPacket;
-import carousel.service.maglev.internal.packet.ip.AddressLiteral;
+import carousel.service.maglev.internal.packet.ip.NumericAddress;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.regex.Matcher;
@@ -42,7 +42,7 @@ record FlowQuery(InetAddress source, int sourcePort, InetAddress destination, in
     }
 
     private static InetAddress address(Matcher endpoint) {
-        return AddressLiteral.parse(endpoint.group(1) == null ? endpoint.group(2) : endpoint.group(1));
+        return NumericAddress.parse(endpoint.group(1) == null ? endpoint.group(2) : endpoint.group(1));
     }
 
     private static int port(Matcher endpoint) {

@@ -7,10 +7,10 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
-import carousel.service.maglev.internal.reconcile.Finding;
+import carousel.service.maglev.internal.reconcile.HealthFinding;
 import carousel.service.maglev.internal.control.MaglevService.Report;
 import carousel.service.maglev.internal.reconcile.NodeCondition;
-import carousel.service.maglev.internal.reconcile.Readiness;
+import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer.Announcement;
 import carousel.text.Printable;
 import carousel.text.TextTable;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** Formats this node's problems and data planes, the virtual addresses and the backends. */
 final class StateView {
     private final NodeCondition condition;
-    private final Readiness readiness;
+    private final AddressReadiness readiness;
     private final ForwardingState state;
     private final Report report;
     private final Map<String, Long> counters;
@@ -191,7 +191,7 @@ final class StateView {
                 protocol(address),
                 address.port(),
                 address.pool(),
-                readiness.of(address.address()).level() == Readiness.Level.READY,
+                readiness.of(address.address()).level() == AddressReadiness.Level.READY,
                 counters.getOrDefault("vip." + address.name() + ".packets", 0L));
     }
 
@@ -210,7 +210,7 @@ final class StateView {
                     report.weights().getOrDefault(key, 0),
                     (double) slots[index] / Math.max(1, pool.table().size()),
                     ownCheck(pool, backend),
-                    readiness.finding(pool, backend).map(Finding::detail).orElse(""),
+                    readiness.finding(pool, backend).map(HealthFinding::detail).orElse(""),
                     flows.count(pool, backend, "active_flows"),
                     flows.count(pool, backend, "bytes"));
         });
@@ -229,7 +229,7 @@ final class StateView {
             one.put("proto", protocol(address));
             one.put("port", address.port());
             one.put("pool", address.pool());
-            Readiness.Status status = readiness.of(address.address());
+            AddressReadiness.Status status = readiness.of(address.address());
             one.put("readiness", text(status.level()));
             one.put("reason", status.reason());
             Announcement announcement = condition.announcements().get(address.address());
@@ -253,7 +253,7 @@ final class StateView {
                 one.put("own_check", ownCheck(pool, backend));
                 one.put(
                         "own_check_detail",
-                        readiness.finding(pool, backend).map(Finding::detail).orElse(""));
+                        readiness.finding(pool, backend).map(HealthFinding::detail).orElse(""));
                 backends.add(one);
             }
         }

@@ -43,7 +43,7 @@ public final class BalancerMessages {
 
     private BalancerMessages() {}
 
-    public sealed interface Message permits State, Change, Health, Steps, Settle, Candidacy {}
+    public sealed interface Message permits State, Change, Health, Steps, Settle, OwnerCandidacy {}
 
     /**
      * A balancer's complete state, which it sends whenever members have joined the process group.
@@ -119,7 +119,7 @@ public final class BalancerMessages {
         } else if (message instanceof Settle settle) {
             output.writeByte(SETTLE);
             output.writeInt(settle.view());
-        } else if (message instanceof Candidacy candidacy) {
+        } else if (message instanceof OwnerCandidacy candidacy) {
             output.writeByte(CANDIDACY);
             CandidacyFormat.write(output, candidacy);
         } else {
@@ -150,7 +150,7 @@ public final class BalancerMessages {
         output.writeBoolean(results.isComplete());
     }
 
-    /** Returns whether a message is a {@link Candidacy}, without decoding it. */
+    /** Returns whether a message is a {@link OwnerCandidacy}, without decoding it. */
     public static boolean isCandidacy(ByteBuffer message) {
         return message.remaining() > 1 && message.get(message.position() + 1) == CANDIDACY;
     }
@@ -212,7 +212,7 @@ public final class BalancerMessages {
         for (int left = input.readInt(); left > 0; left--) {
             String backend = text(input);
             int step = input.readInt();
-            if (backend.indexOf('/') < 0 || step < 1 || step > Agreement.STEPS) {
+            if (backend.indexOf('/') < 0 || step < 1 || step > StateAgreement.STEPS) {
                 throw new IOException("step " + step + " of " + backend);
             }
             steps.put(backend, step);

@@ -1,8 +1,8 @@
 package carousel.service.maglev.internal.agreement;
 
-import carousel.service.maglev.internal.agreement.Candidacy.Bid;
-import carousel.service.maglev.internal.agreement.Candidacy.Presence;
-import carousel.service.maglev.internal.agreement.Candidacy.Tenure;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The body of a {@link Candidacy} message, in the notation of {@link BalancerMessages}.
+ * The body of a {@link OwnerCandidacy} message, in the notation of {@link BalancerMessages}.
  *
  * <pre>
  * view i32, ends exchange u8, bids (name string, bid), MAC addresses (i64), next hops (address, address)
@@ -26,7 +26,7 @@ import java.util.TreeMap;
 final class CandidacyFormat {
     private CandidacyFormat() {}
 
-    static void write(DataOutputStream output, Candidacy candidacy) throws IOException {
+    static void write(DataOutputStream output, OwnerCandidacy candidacy) throws IOException {
         output.writeInt(candidacy.view());
         output.writeBoolean(candidacy.endsExchange());
         output.writeInt(candidacy.bids().size());
@@ -62,7 +62,7 @@ final class CandidacyFormat {
         output.write(address.getAddress());
     }
 
-    static Candidacy read(DataInputStream input) throws IOException {
+    static OwnerCandidacy read(DataInputStream input) throws IOException {
         int view = input.readInt();
         boolean endsExchange = input.readBoolean();
         SortedMap<String, Bid> bids = new TreeMap<>();
@@ -77,7 +77,7 @@ final class CandidacyFormat {
         for (int left = input.readInt(); left > 0; left--) {
             nextHops.put(address(input), address(input));
         }
-        return new Candidacy(view, endsExchange, bids, new Presence(macAddresses, nextHops));
+        return new OwnerCandidacy(view, endsExchange, bids, new Presence(macAddresses, nextHops));
     }
 
     private static Bid bid(DataInputStream input) throws IOException {

@@ -1,9 +1,9 @@
 package carousel.service.maglev.internal.agreement;
 
-import carousel.service.maglev.internal.config.Configuration;
-import carousel.service.maglev.internal.config.Configuration.AdminState;
-import carousel.service.maglev.internal.config.Configuration.BackendSettings;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.MaglevSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.AdminState;
+import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.health.Check;
 import carousel.service.maglev.internal.health.Probe;
 import java.util.Map;
@@ -25,9 +25,9 @@ public final class SlowStart {
     /** Advances the slow start steps over an event. A new, re-enabled or recovered backend starts at step 1. */
     static SortedMap<String, Integer> next(
             Map<String, Integer> steps,
-            Configuration before,
+            MaglevSettings before,
             Set<String> deadBefore,
-            Configuration after,
+            MaglevSettings after,
             Set<String> deadAfter) {
         SortedMap<String, Integer> next = new TreeMap<>();
         for (PoolSettings pool : after.pools().values()) {

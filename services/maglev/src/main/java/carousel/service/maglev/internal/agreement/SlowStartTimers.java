@@ -2,8 +2,8 @@ package carousel.service.maglev.internal.agreement;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.service.maglev.internal.config.Configuration;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.MaglevSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -44,7 +44,7 @@ public final class SlowStartTimers {
         StepTimer(String backend, int step, int slowStartMillis) {
             this.backend = backend;
             this.step = step;
-            stepNanos = Math.max(MIN_STEP_NANOS, TimeUnit.MILLISECONDS.toNanos(slowStartMillis) / Agreement.STEPS);
+            stepNanos = Math.max(MIN_STEP_NANOS, TimeUnit.MILLISECONDS.toNanos(slowStartMillis) / StateAgreement.STEPS);
             timer.start(stepNanos);
         }
 
@@ -64,7 +64,7 @@ public final class SlowStartTimers {
     }
 
     /** Starts and cancels timers to match the slow-start step that the cluster has agreed on for each backend. */
-    public void apply(AgreedState agreed, Configuration configuration) {
+    public void apply(AgreedState agreed, MaglevSettings configuration) {
         timers.entrySet().removeIf(entry -> {
             boolean isObsolete = !Integer.valueOf(entry.getValue().step)
                     .equals(agreed.steps().get(entry.getKey()));

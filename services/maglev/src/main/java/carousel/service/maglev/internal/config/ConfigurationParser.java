@@ -6,8 +6,8 @@ import carousel.api.maglev.HashKey;
 import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.Echo;
 import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.config.Configuration.BackendSettings;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.health.Check;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -44,17 +44,17 @@ public final class ConfigurationParser {
     }
 
     /** Parses keys that are given without the prefix {@code maglev.}. */
-    public static Configuration parse(SortedMap<String, String> values) throws InvalidConfigurationException {
+    public static MaglevSettings parse(SortedMap<String, String> values) throws InvalidConfigurationException {
         return parse(new KeyReader(values));
     }
 
-    static Configuration parse(KeyReader keys) throws InvalidConfigurationException {
-        Configuration configuration = new ConfigurationParser(keys).parse();
+    static MaglevSettings parse(KeyReader keys) throws InvalidConfigurationException {
+        MaglevSettings configuration = new ConfigurationParser(keys).parse();
         keys.checkAllRead();
         return configuration;
     }
 
-    private Configuration parse() throws InvalidConfigurationException {
+    private MaglevSettings parse() throws InvalidConfigurationException {
         Map<String, Check> checks = new CheckKeys(keys).parse();
         Map<String, PoolSettings> pools = new PoolKeys(keys, checks).parse();
         List<VirtualAddress> addresses = addresses(pools);
@@ -76,7 +76,7 @@ public final class ConfigurationParser {
                         "an address that no node uses as its tunnel address");
             }
         }
-        return new Configuration(
+        return new MaglevSettings(
                 hashKey(),
                 tunnels4,
                 tunnels6,

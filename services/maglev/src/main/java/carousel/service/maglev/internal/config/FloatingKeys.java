@@ -102,7 +102,7 @@ final class FloatingKeys {
         for (String name : keys.list(prefix + "check", "")) {
             Check check = checks.get(name);
             if (check != null) {
-                probes.add(Probes.ofFloating(floating, check, address));
+                probes.add(ConfiguredProbes.ofFloating(floating, check, address));
             } else if (!name.equals("none")) {
                 throw KeyReader.invalid(prefix + "check", name, "none or names of sections in maglev.check");
             }

@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.config;
 
 import carousel.api.cmap.Icmap;
-import carousel.service.maglev.internal.packet.ip.AddressLiteral;
+import carousel.service.maglev.internal.packet.ip.NumericAddress;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -121,7 +121,7 @@ final class KeyReader {
     static InetAddress literal(String key, String text) throws InvalidConfigurationException {
         try {
             if (text.length() <= MAX_ADDRESS_LENGTH) {
-                return AddressLiteral.parse(text);
+                return NumericAddress.parse(text);
             }
         } catch (IllegalArgumentException e) {
             // Fall through to the error below.

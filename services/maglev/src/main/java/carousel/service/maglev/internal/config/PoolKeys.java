@@ -5,9 +5,9 @@ import static carousel.service.maglev.internal.config.ConfigurationParser.MAX_PO
 
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Backend.Encapsulation;
-import carousel.service.maglev.internal.config.Configuration.AdminState;
-import carousel.service.maglev.internal.config.Configuration.BackendSettings;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.AdminState;
+import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.health.Check;
 import carousel.service.maglev.internal.table.MaglevTable;
 import java.net.InetAddress;

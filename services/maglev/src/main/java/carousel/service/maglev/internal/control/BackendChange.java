@@ -2,9 +2,9 @@ package carousel.service.maglev.internal.control;
 
 import carousel.api.config.AddressText;
 import carousel.service.maglev.internal.agreement.SlowStart;
-import carousel.service.maglev.internal.config.Configuration;
-import carousel.service.maglev.internal.config.Configuration.BackendSettings;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.MaglevSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.config.PoolKeys;
 import carousel.service.maglev.internal.table.MaglevTable;
 import carousel.text.Printable;
@@ -72,7 +72,7 @@ public final class BackendChange {
      * @param hasOldNodes whether release 0.2.0 must accept the result
      * @throws IllegalArgumentException if no backend matches
      */
-    Plan plan(Configuration configuration, SortedMap<String, String> keys, boolean hasOldNodes) {
+    Plan plan(MaglevSettings configuration, SortedMap<String, String> keys, boolean hasOldNodes) {
         SortedMap<String, Optional<String>> changes = new TreeMap<>();
         List<String> lines = new ArrayList<>();
         for (PoolSettings pool : configuration.pools().values()) {

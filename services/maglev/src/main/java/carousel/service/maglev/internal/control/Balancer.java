@@ -14,22 +14,22 @@ import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.agreement.AgreedState;
-import carousel.service.maglev.internal.agreement.Agreement;
+import carousel.service.maglev.internal.agreement.StateAgreement;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
-import carousel.service.maglev.internal.agreement.Candidacy;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy;
 import carousel.service.maglev.internal.agreement.HealthResults;
 import carousel.service.maglev.internal.agreement.PendingChanges;
 import carousel.service.maglev.internal.agreement.SlowStart;
 import carousel.service.maglev.internal.agreement.SlowStartTimers;
-import carousel.service.maglev.internal.config.Configuration;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.MaglevSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.EarlierRelease;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.floating.Elector;
 import carousel.service.maglev.internal.floating.FloatingHost;
-import carousel.service.maglev.internal.health.Prober;
+import carousel.service.maglev.internal.health.BackendProber;
 import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.StartupGate;
 import carousel.text.log.Futures;
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * local key changes to the group, and applies the agreed state to the map, the health checks and the data planes. Use
  * only on the event loop.
  */
-final class Balancer implements InternalGroupListener, Agreement.Listener {
+final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     static final String GROUP = InternalGroup.LOAD_BALANCER.groupName();
 
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -92,7 +92,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     private final LoopTimer stateTimeout;
     private final LoopTimer stateForObservers;
     private final CmapTrack track;
-    private @Nullable Agreement agreement;
+    private @Nullable StateAgreement agreement;
     private @Nullable CpgSession session;
     private SortedMap<String, String> written = new TreeMap<>();
     private String problem = "";
@@ -118,7 +118,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
             BooleanSupplier isQuorate,
             Supplier<String> ownHashKey,
             Installer installer,
-            Prober prober,
+            BackendProber prober,
             FloatingHost floatingHost) {
         this.nodeId = nodeId;
         this.loop = loop;
@@ -156,18 +156,18 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
     }
 
-    private Agreement createAgreement() {
+    private StateAgreement createAgreement() {
         written = keys.read();
         SortedMap<String, String> own = new TreeMap<>(written);
         own.computeIfAbsent(HASH_KEY, key -> ownHashKey.get());
         try {
-            return new Agreement(own, loop::nanoTime, this::send, this);
+            return new StateAgreement(own, loop::nanoTime, this::send, this);
         } catch (InvalidConfigurationException e) {
             reportProblem(e.reason());
         }
         written = new TreeMap<>();
         try {
-            return new Agreement(written, loop::nanoTime, this::send, this);
+            return new StateAgreement(written, loop::nanoTime, this::send, this);
         } catch (InvalidConfigurationException impossible) {
             throw new IllegalStateException("The empty maglev configuration was unexpectedly rejected.", impossible);
         }
@@ -186,14 +186,14 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
         if (!BalancerMessages.isCandidacy(message)) {
             agreement.delivered(sender, message);
-        } else if (BalancerMessages.decode(message).orElse(null) instanceof Candidacy candidacy) {
+        } else if (BalancerMessages.decode(message).orElse(null) instanceof OwnerCandidacy candidacy) {
             elector.delivered(sender, candidacy);
         }
     }
 
     @Override
     public void groupChanged(InternalGroupChange change) {
-        Agreement current = agreement;
+        StateAgreement current = agreement;
         if (current == null || isStopped) {
             return;
         }
@@ -224,7 +224,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
 
     @Override
     public void sessionEnded(String reason) {
-        Agreement current = agreement;
+        StateAgreement current = agreement;
         if (current != null && !isStopped) {
             LOG.warn("This node lost its membership in the balancer group and will rejoin: {}", reason);
             current.left();
@@ -242,7 +242,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
 
     /** Proposes this node's changes of {@code maglev.*} cmap keys to the group, if the result is valid. */
     private void propose() {
-        Agreement current = agreement;
+        StateAgreement current = agreement;
         SortedMap<String, String> desired = keys.read();
         if (current == null || session == null) {
             if (!desired.isEmpty()) {
@@ -296,7 +296,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
      * @throws IllegalStateException if the configuration cannot change now
      */
     CompletableFuture<String> change(BackendChange change) {
-        Agreement current = agreement;
+        StateAgreement current = agreement;
         if (current == null) {
             throw new IllegalStateException(MaglevService.NOT_CONFIGURED);
         }
@@ -335,7 +335,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
 
     @Override
     public void agreed(AgreedState now) {
-        Agreement current = agreement;
+        StateAgreement current = agreement;
         if (current == null) {
             return;
         }
@@ -388,9 +388,9 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     }
 
     /** Returns one setting of all configured backends, by {@link SlowStart#name}. */
-    <T> Map<String, T> backendSettings(Function<Configuration.BackendSettings, T> setting) {
+    <T> Map<String, T> backendSettings(Function<MaglevSettings.BackendSettings, T> setting) {
         Map<String, T> values = new TreeMap<>();
-        Agreement current = agreement;
+        StateAgreement current = agreement;
         if (current != null) {
             for (PoolSettings pool : current.configuration().pools().values()) {
                 pool.backends().forEach(backend -> values.put(SlowStart.name(pool, backend), setting.apply(backend)));

@@ -3,15 +3,15 @@ package carousel.service.maglev.internal.control;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.agreement.HealthResults;
-import carousel.service.maglev.internal.config.Configuration;
-import carousel.service.maglev.internal.config.Configuration.BackendSettings;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
-import carousel.service.maglev.internal.config.Probes;
+import carousel.service.maglev.internal.config.MaglevSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
+import carousel.service.maglev.internal.config.ConfiguredProbes;
 import carousel.service.maglev.internal.health.Check;
 import carousel.service.maglev.internal.health.CheckResult;
 import carousel.service.maglev.internal.health.Probe;
-import carousel.service.maglev.internal.health.Prober;
-import carousel.service.maglev.internal.reconcile.Finding;
+import carousel.service.maglev.internal.health.BackendProber;
+import carousel.service.maglev.internal.reconcile.HealthFinding;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -38,19 +38,19 @@ final class HealthMonitor {
 
     private final int nodeId;
     private final EventLoop loop;
-    private final Prober prober;
+    private final BackendProber prober;
     private final Consumer<HealthResults> changed;
-    private final Consumer<Map<String, Finding>> found;
+    private final Consumer<Map<String, HealthFinding>> found;
     private final LoopTimer reportTimer;
 
     /** The configuration being monitored; null before the first one. */
-    private @Nullable Configuration monitored;
+    private @Nullable MaglevSettings monitored;
 
     /** The state of each health probe, by probe name. */
     private Map<String, ProbeState> watches = new HashMap<>();
 
     private HealthResults reported = HealthResults.NONE;
-    private Map<String, Finding> findings = Map.of();
+    private Map<String, HealthFinding> findings = Map.of();
     private Map<String, Long> signals = Map.of();
 
     /**
@@ -62,9 +62,9 @@ final class HealthMonitor {
     HealthMonitor(
             int nodeId,
             EventLoop loop,
-            Prober prober,
+            BackendProber prober,
             Consumer<HealthResults> changed,
-            Consumer<Map<String, Finding>> found) {
+            Consumer<Map<String, HealthFinding>> found) {
         this.nodeId = nodeId;
         this.found = found;
         this.loop = loop;
@@ -150,14 +150,14 @@ final class HealthMonitor {
     }
 
     /** Monitors exactly the backends and floating addresses of this configuration. */
-    void apply(Configuration configuration) {
+    void apply(MaglevSettings configuration) {
         if (configuration.equals(monitored)) {
             return;
         }
         monitored = configuration;
         Map<String, ProbeState> before = watches;
         Map<String, ProbeState> next = new HashMap<>();
-        for (Probe probe : Probes.of(configuration, nodeId)) {
+        for (Probe probe : ConfiguredProbes.of(configuration, nodeId)) {
             ProbeState known = before.get(probe.name());
             next.put(probe.name(), known != null && known.probe.equals(probe) ? known : new ProbeState(probe, known));
         }
@@ -205,13 +205,13 @@ final class HealthMonitor {
     private void report() {
         Set<String> dead = new HashSet<>();
         boolean isComplete = true;
-        Map<String, Finding> known = new HashMap<>();
+        Map<String, HealthFinding> known = new HashMap<>();
         for (Map.Entry<String, ProbeState> entry : watches.entrySet()) {
             ProbeState watch = entry.getValue();
             if (watch.isKnown()) {
-                known.put(entry.getKey(), new Finding(!watch.isDead, watch.detail));
+                known.put(entry.getKey(), new HealthFinding(!watch.isDead, watch.detail));
             }
-            if (Probes.isVotedOn(watch.probe)) {
+            if (ConfiguredProbes.isVotedOn(watch.probe)) {
                 isComplete &= watch.isKnown();
                 if (watch.isDead) {
                     dead.add(entry.getKey());
@@ -230,7 +230,7 @@ final class HealthMonitor {
     }
 
     /** Returns this node's own results by probe name. A probe that has no result yet is missing. */
-    Map<String, Finding> findings() {
+    Map<String, HealthFinding> findings() {
         return findings;
     }
 

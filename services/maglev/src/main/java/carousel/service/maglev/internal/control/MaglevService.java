@@ -11,7 +11,7 @@ import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
 import carousel.service.maglev.internal.agreement.AgreedState;
-import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.floating.AddressKeeper;
 import carousel.service.maglev.internal.floating.Elector;
@@ -270,7 +270,7 @@ public final class MaglevService extends AbstractClusterService implements Local
                         agreed.steps(),
                         agreed.dead(),
                         running.health().statistics(),
-                        running.backendSettings(Configuration.BackendSettings::weight),
+                        running.backendSettings(MaglevSettings.BackendSettings::weight),
                         running.backendSettings(
                                 backend -> backend.adminState().name().toLowerCase(Locale.ROOT)),
                         running.elector().statuses());

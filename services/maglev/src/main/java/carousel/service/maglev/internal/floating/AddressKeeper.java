@@ -4,7 +4,7 @@ import carousel.api.process.DaemonThreads;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.plane.FloatingNetwork;
 import carousel.service.maglev.internal.reconcile.Problem;
-import carousel.service.maglev.internal.reconcile.Readiness;
+import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.ReconcileStep;
 import java.io.IOException;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     private final Semaphore wakeups = new Semaphore(0);
     private final FloatingPass.Memory memory = new FloatingPass.Memory();
     private volatile int nodeId;
-    private volatile @Nullable Readiness readiness;
+    private volatile @Nullable AddressReadiness readiness;
     private volatile Assignment assignment = Assignment.NONE;
     private volatile long assignedNanos;
     private volatile Ability ability = Ability.NONE;
@@ -87,7 +87,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     }
 
     @Override
-    public List<Problem> reconcile(Readiness now) {
+    public List<Problem> reconcile(AddressReadiness now) {
         readiness = now;
         if (thread != null) {
             wakeups.release();
@@ -112,7 +112,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
 
     /** Runs a pass, and returns whether the next one is needed soon. */
     private boolean pass() {
-        Readiness now = readiness;
+        AddressReadiness now = readiness;
         if (now == null) {
             return false;
         }

@@ -3,9 +3,9 @@ package carousel.service.maglev.internal.floating;
 import carousel.api.cpg.GroupMember;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.service.maglev.internal.agreement.Candidacy;
-import carousel.service.maglev.internal.agreement.Candidacy.Bid;
-import carousel.service.maglev.internal.agreement.Candidacy.Tenure;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Represents this node in the {@link Election}: sends its candidacy, and passes the result to the {@link
+ * Represents this node in the {@link OwnerElection}: sends its candidacy, and passes the result to the {@link
  * FloatingHost}. It sends nothing while no floating address is configured. Use only on the event loop.
  */
 public final class Elector {
@@ -50,9 +50,9 @@ public final class Elector {
     private final int nodeId;
     private final EventLoop loop;
     private final BooleanSupplier isQuorate;
-    private final Consumer<Candidacy> group;
+    private final Consumer<OwnerCandidacy> group;
     private final FloatingHost host;
-    private final Election election = new Election();
+    private final OwnerElection election = new OwnerElection();
     private final LoopTimer refreshTimer;
     private final LoopTimer exchangeTimeout;
 
@@ -74,10 +74,10 @@ public final class Elector {
     private long changedNanos;
 
     /** The last candidacy that was sent to the current members, or null. */
-    private @Nullable Candidacy sent;
+    private @Nullable OwnerCandidacy sent;
 
     /** {@code group} multicasts to all members, including this one. */
-    public Elector(int nodeId, EventLoop loop, BooleanSupplier isQuorate, Consumer<Candidacy> group, FloatingHost host) {
+    public Elector(int nodeId, EventLoop loop, BooleanSupplier isQuorate, Consumer<OwnerCandidacy> group, FloatingHost host) {
         this.nodeId = nodeId;
         this.loop = loop;
         this.isQuorate = isQuorate;
@@ -115,16 +115,16 @@ public final class Elector {
     }
 
     private void endExchange() {
-        Candidacy last = sent;
+        OwnerCandidacy last = sent;
         if (election.isExchanging()) {
             exchangeTimeout.start(EXCHANGE_TIMEOUT_NANOS);
             if (last != null) {
-                group.accept(new Candidacy(last.view(), true, last.bids(), last.presence()));
+                group.accept(new OwnerCandidacy(last.view(), true, last.bids(), last.presence()));
             }
         }
     }
 
-    public void delivered(GroupMember sender, Candidacy candidacy) {
+    public void delivered(GroupMember sender, OwnerCandidacy candidacy) {
         boolean wasExchanging = election.isExchanging();
         election.delivered(sender, candidacy);
         if (wasExchanging && !election.isExchanging()) {
@@ -138,7 +138,7 @@ public final class Elector {
         refresh();
     }
 
-    private void rememberOwner(String name, GroupMember owner, Candidacy candidacy) {
+    private void rememberOwner(String name, GroupMember owner, OwnerCandidacy candidacy) {
         ownerMacs
                 .computeIfAbsent(name, key -> new HashMap<>())
                 .put(owner.nodeId(), candidacy.presence().macAddresses());
@@ -160,7 +160,7 @@ public final class Elector {
             bids.put(floating.name(), bid(floating, hasQuorum));
             logOwner(floating, hasQuorum);
         }
-        Candidacy candidacy = new Candidacy(election.view(), false, bids, ability.presence());
+        OwnerCandidacy candidacy = new OwnerCandidacy(election.view(), false, bids, ability.presence());
         if (isMember && !candidacy.equals(sent) && (sent != null || !bids.isEmpty())) {
             sent = candidacy;
             group.accept(candidacy);
@@ -191,7 +191,7 @@ public final class Elector {
         return new Assignment(owned, exchanges, hops, macs);
     }
 
-    private static void addHops(FloatingSettings floating, Candidacy standby, Map<InetAddress, InetAddress> hops) {
+    private static void addHops(FloatingSettings floating, OwnerCandidacy standby, Map<InetAddress, InetAddress> hops) {
         for (FloatingSettings.Address address : floating.addresses()) {
             InetAddress hop = standby.presence().nextHops().get(address.address());
             if (hop != null) {

@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.service.maglev.internal.agreement.Candidacy.Presence;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +26,7 @@ public interface FloatingHost {
     }
 
     /**
-     * Whether this node can serve a set of addresses. The first three components are those of {@code Candidacy.Bid}.
+     * Whether this node can serve a set of addresses. The first three components are those of {@code OwnerCandidacy.Bid}.
      *
      * @param awaitsSingleton whether the only obstacle is that this node does not run the singleton application
      */

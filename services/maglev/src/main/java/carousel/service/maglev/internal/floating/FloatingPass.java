@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.api.config.AddressText;
-import carousel.service.maglev.internal.agreement.Candidacy.Presence;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.config.FloatingSettings.Address;
 import carousel.service.maglev.internal.config.MapKeys;
@@ -13,9 +13,9 @@ import carousel.service.maglev.internal.plane.FloatingNetwork;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Lease;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
 import carousel.service.maglev.internal.reconcile.Problem;
-import carousel.service.maglev.internal.reconcile.Readiness;
-import carousel.service.maglev.internal.reconcile.Readiness.Level;
-import carousel.service.maglev.internal.reconcile.Readiness.Status;
+import carousel.service.maglev.internal.reconcile.AddressReadiness;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -71,7 +71,7 @@ final class FloatingPass {
 
     private final Memory memory;
     private final FloatingNetwork network;
-    private final Readiness readiness;
+    private final AddressReadiness readiness;
     private final Assignment assignment;
     private final long nowNanos = System.nanoTime();
     private final Set<Long> ownMacs;
@@ -83,7 +83,7 @@ final class FloatingPass {
     private final Map<String, Fitness> fitness = new HashMap<>();
     private final List<Problem> problems = new ArrayList<>();
 
-    FloatingPass(Memory memory, FloatingNetwork network, Readiness readiness, Assignment assignment) {
+    FloatingPass(Memory memory, FloatingNetwork network, AddressReadiness readiness, Assignment assignment) {
         this.memory = memory;
         this.network = network;
         this.readiness = readiness;

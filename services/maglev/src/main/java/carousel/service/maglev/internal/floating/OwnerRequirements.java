@@ -4,9 +4,9 @@ import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.health.Probe;
-import carousel.service.maglev.internal.reconcile.Finding;
-import carousel.service.maglev.internal.reconcile.Readiness.Level;
-import carousel.service.maglev.internal.reconcile.Readiness.Status;
+import carousel.service.maglev.internal.reconcile.HealthFinding;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,13 +52,13 @@ public final class OwnerRequirements {
         }
     }
 
-    Status of(FloatingSettings floating, Map<String, Finding> findings) {
+    Status of(FloatingSettings floating, Map<String, HealthFinding> findings) {
         Status status = floating.application().isEmpty() ? Status.READY : application(floating.application());
         if (status.equals(SINGLETON_STANDBY)) {
             return status; // checks of the application are expected to fail here
         }
         for (Probe probe : floating.probes()) {
-            Finding finding = findings.get(probe.name());
+            HealthFinding finding = findings.get(probe.name());
             if (finding != null && !finding.isAlive()) {
                 return Status.blocked("The check " + probe.check().name() + " fails on this node (" + finding.detail()
                         + "). Repair the service that it checks.");

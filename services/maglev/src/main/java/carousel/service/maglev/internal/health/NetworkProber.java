@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Runs health checks. One selector thread handles all sockets. A command, or a ping of a backend's own address, blocks
  * a thread of a small pool.
  */
-public final class NetworkProber implements Prober, AutoCloseable {
+public final class NetworkProber implements BackendProber, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
     private static final int MAX_BLOCKING_CHECKS = 32;
     private static final long RETRANSMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);

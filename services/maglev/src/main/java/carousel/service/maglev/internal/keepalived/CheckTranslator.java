@@ -27,7 +27,7 @@ final class CheckTranslator {
      *
      * @param command the program and its arguments, or an empty string for other types
      */
-    record Check(Section keys, String command) {
+    record Check(GeneratedSection keys, String command) {
         boolean isSameAs(Check other) {
             return keys.keys("").equals(other.keys.keys("")) && command.equals(other.command);
         }
@@ -50,7 +50,7 @@ final class CheckTranslator {
 
     Optional<Check> ofScript(Statement script) {
         int intervalMillis = interval(script, "interval").orElse(1000);
-        Section keys = new Section()
+        GeneratedSection keys = new GeneratedSection()
                 .set("type", "command")
                 .set("interval_ms", intervalMillis)
                 .set("timeout_ms", timeout(script, "timeout").orElse(Math.min(intervalMillis, MAX_TIMEOUT_MILLIS)))
@@ -92,7 +92,7 @@ final class CheckTranslator {
         }
         Statement checker = first.get();
         Defaults settings = override(ofServer, checker);
-        Section keys = new Section();
+        GeneratedSection keys = new GeneratedSection();
         String command = "";
         int defaultRetries = 1;
         switch (checker.keyword()) {
@@ -136,7 +136,7 @@ final class CheckTranslator {
         return statements.stream().findFirst();
     }
 
-    private void http(Statement checker, Section keys, Defaults settings) {
+    private void http(Statement checker, GeneratedSection keys, Defaults settings) {
         Optional<Statement> url = firstOnly(checker.takeAll("url"), "A check requests only one path.");
         url.flatMap(block -> block.take("path")).ifPresent(path -> result.setText(keys, "path", path, path.word(1)));
         url.flatMap(block -> block.take("virtualhost"))
@@ -150,7 +150,7 @@ final class CheckTranslator {
         url.ifPresent(block -> expectedBody(block, keys));
     }
 
-    private void expectedBody(Statement url, Section keys) {
+    private void expectedBody(Statement url, GeneratedSection keys) {
         boolean isPlain = url.take("regex_no_match", "regex_options").isEmpty();
         url.take("regex").ifPresent(regex -> {
             if (isPlain && !REGEX_OPERATOR.matcher(regex.word(1)).find()) {
@@ -161,7 +161,7 @@ final class CheckTranslator {
         });
     }
 
-    private void udp(Statement checker, Section keys) {
+    private void udp(Statement checker, GeneratedSection keys) {
         Optional<Statement> reply = checker.take("require_reply");
         if (reply.isEmpty()) {
             result.note(checker, "Carousel's check passes only if the backend responds.");
@@ -170,16 +170,16 @@ final class CheckTranslator {
         reply.filter(setting -> !setting.word(1).isEmpty()).ifPresent(setting -> setHex(keys, "expect_hex", setting));
     }
 
-    private void setHex(Section keys, String key, Statement setting) {
+    private void setHex(GeneratedSection keys, String key, Statement setting) {
         String digits = arguments(setting, "");
-        if (Section.isWritable(digits) && HEX.matcher(digits).matches()) {
+        if (GeneratedSection.isWritable(digits) && HEX.matcher(digits).matches()) {
             keys.set(key, digits);
         } else {
             result.note(setting, "Not translated. Expected at most 200 pairs of hexadecimal digits, without masks.");
         }
     }
 
-    private void dns(Statement checker, Section keys) {
+    private void dns(Statement checker, GeneratedSection keys) {
         checker.take("name").ifPresent(name -> result.setText(keys, "query", name, name.word(1)));
         checker.take("type")
                 .ifPresent(type ->
@@ -196,7 +196,7 @@ final class CheckTranslator {
         boolean hasQuotedArgument = setting.stream()
                 .anyMatch(found -> found.words().size() > 2
                         && command.split(" ", -1).length >= found.words().size());
-        if (hasQuotedArgument || QUOTING.matcher(command).find() || !Section.isWritable(command)) {
+        if (hasQuotedArgument || QUOTING.matcher(command).find() || !GeneratedSection.isWritable(command)) {
             result.note(
                     setting.orElse(block),
                     "Not translated. Expected a command without quotes or braces in it. Move it into a script.");

@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.keepalived;
 
 import carousel.api.config.AddressText;
-import carousel.service.maglev.internal.packet.ip.AddressLiteral;
+import carousel.service.maglev.internal.packet.ip.NumericAddress;
 import carousel.text.Printable;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,10 +17,10 @@ final class Translation {
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,9}");
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?");
 
-    private final Section maglev = new Section();
+    private final GeneratedSection maglev = new GeneratedSection();
     private final Set<String> notes = new LinkedHashSet<>();
 
-    Section maglev() {
+    GeneratedSection maglev() {
         return maglev;
     }
 
@@ -72,7 +72,7 @@ final class Translation {
     /** Returns an IP address in its usual notation. Adds a note and returns nothing if the text is not an address. */
     Optional<String> address(Statement statement, String text) {
         try {
-            return Optional.of(AddressText.of(AddressLiteral.parse(text)));
+            return Optional.of(AddressText.of(NumericAddress.parse(text)));
         } catch (IllegalArgumentException e) {
             note(statement, "Not translated. Expected an IP address, without a parameter or a host name.");
             return Optional.empty();
@@ -80,8 +80,8 @@ final class Translation {
     }
 
     /** Sets a key to text from the file. Adds a note and returns false if {@code corosync.conf} cannot hold it. */
-    boolean setText(Section section, String key, Statement source, String text) {
-        if (!Section.isWritable(text)) {
+    boolean setText(GeneratedSection section, String key, Statement source, String text) {
+        if (!GeneratedSection.isWritable(text)) {
             note(source, "Not translated. The value is too long for corosync.conf, or contains a brace.");
             return false;
         }

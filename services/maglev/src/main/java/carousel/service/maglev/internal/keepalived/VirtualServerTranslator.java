@@ -5,7 +5,7 @@ import static carousel.service.maglev.internal.keepalived.Translation.MAX_PORT;
 import carousel.api.maglev.Affinity;
 import carousel.service.maglev.internal.keepalived.CheckTranslator.Check;
 import carousel.service.maglev.internal.keepalived.CheckTranslator.Defaults;
-import carousel.service.maglev.internal.packet.ip.AddressLiteral;
+import carousel.service.maglev.internal.packet.ip.NumericAddress;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -85,7 +85,7 @@ final class VirtualServerTranslator {
         String pool = result.maglev().section("pool").add(name, pool(server, name, endpoints));
         Map<String, String> options = options(server);
         for (Endpoint endpoint : endpoints) {
-            Section vip = new Section()
+            GeneratedSection vip = new GeneratedSection()
                     .set("addr", endpoint.address())
                     .set("port", endpoint.port())
                     .set("pool", pool);
@@ -96,7 +96,7 @@ final class VirtualServerTranslator {
 
     /** Returns the keys that all virtual addresses of a server have in common. */
     private Map<String, String> options(Statement server) {
-        Section keys = new Section();
+        GeneratedSection keys = new GeneratedSection();
         server.take("protocol").ifPresent(setting -> {
             String protocol = setting.word(1).toLowerCase(Locale.ROOT);
             if (PROTOCOLS.contains(protocol)) {
@@ -134,12 +134,12 @@ final class VirtualServerTranslator {
             return result.integer(setting, 1, 1, Affinity.WHOLE_ADDRESS);
         }
         return result.address(setting, setting.word(1))
-                .map(mask -> new BigInteger(1, AddressLiteral.parse(mask).getAddress()).bitCount());
+                .map(mask -> new BigInteger(1, NumericAddress.parse(mask).getAddress()).bitCount());
     }
 
-    private Section pool(Statement server, String name, List<Endpoint> endpoints) {
+    private GeneratedSection pool(Statement server, String name, List<Endpoint> endpoints) {
         String encapsulation = encapsulation(server).orElse("nat");
-        Section pool = new Section().set("encap", encapsulation);
+        GeneratedSection pool = new GeneratedSection().set("encap", encapsulation);
         Defaults defaults = checks.override(Defaults.OF_KEEPALIVED, server);
         List<Optional<Check>> checkOfEach = new ArrayList<>();
         for (Statement real : server.takeAll("real_server")) {
@@ -165,8 +165,8 @@ final class VirtualServerTranslator {
         return pool.set("check", first.map(check -> checks.add(name, check)).orElse("none"));
     }
 
-    private Section backend(Statement real, Endpoint endpoint, String encapsulationOfPool) {
-        Section backend = new Section().set("addr", endpoint.address());
+    private GeneratedSection backend(Statement real, Endpoint endpoint, String encapsulationOfPool) {
+        GeneratedSection backend = new GeneratedSection().set("addr", endpoint.address());
         Optional<String> own = encapsulation(real);
         own.ifPresent(encapsulation -> backend.set("encap", encapsulation));
         // Like IPVS, Carousel changes the port only with NAT.

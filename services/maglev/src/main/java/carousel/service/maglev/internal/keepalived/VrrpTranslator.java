@@ -107,7 +107,7 @@ final class VrrpTranslator {
             }
             checkNames.addAll(trackedChecks(instance));
         }
-        Section keys = new Section();
+        GeneratedSection keys = new GeneratedSection();
         if (addresses.isEmpty()) {
             result.note(source, "Not translated. It has no virtual address.");
         }
@@ -139,7 +139,7 @@ final class VrrpTranslator {
         result.maglev().section("floating").add(source.word(1), keys);
     }
 
-    private void election(Statement instance, List<Optional<Statement>> counterparts, Section keys) {
+    private void election(Statement instance, List<Optional<Statement>> counterparts, GeneratedSection keys) {
         // Only the settings of the node with the highest priority decide whether it takes an address back.
         Statement preferred = instance;
         int highest = 0;

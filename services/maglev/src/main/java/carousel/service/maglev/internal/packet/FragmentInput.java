@@ -8,7 +8,7 @@ import carousel.service.maglev.internal.packet.ip.Flow;
 import carousel.service.maglev.internal.packet.ip.Protocol;
 import carousel.service.maglev.internal.packet.selection.BackendSelector;
 import carousel.service.maglev.internal.packet.selection.ForwardingTables;
-import carousel.service.maglev.internal.packet.selection.ServiceTable;
+import carousel.service.maglev.internal.packet.selection.VirtualServiceTable;
 import carousel.service.maglev.internal.packet.selection.Target;
 import carousel.service.maglev.internal.packet.selection.TargetRegistry;
 import carousel.service.maglev.internal.packet.selection.VirtualService;
@@ -102,7 +102,7 @@ final class FragmentInput {
     }
 
     /** Finds the fragment's service. ICMP matches by address alone, whatever protocols the service accepts. */
-    private static @Nullable VirtualService service(PacketContext packet, ServiceTable services) {
+    private static @Nullable VirtualService service(PacketContext packet, VirtualServiceTable services) {
         if (Protocol.isIcmp(packet.fragmentProtocol)) {
             return services.findWithoutPort(packet.flow, 0);
         }

@@ -4,7 +4,7 @@ import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
 import carousel.service.maglev.internal.agreement.AgreedState;
-import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +36,9 @@ public final class Installer {
             "No data plane would forward packets without the node. Set maglev.interfaces to use the plane xdp, or"
                     + " remove maglev.persistent.");
 
-    private record Request(int nodeId, AgreedState agreed, Configuration configuration) {}
+    private record Request(int nodeId, AgreedState agreed, MaglevSettings configuration) {}
 
-    private record Desired(ForwardingState state, Configuration configuration) {}
+    private record Desired(ForwardingState state, MaglevSettings configuration) {}
 
     private final Executor thread;
     private final RouteAnnouncer announcer;
@@ -46,7 +46,7 @@ public final class Installer {
     private final List<ReconcileStep> steps = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Request> next = new AtomicReference<>();
     private final AtomicBoolean isPassScheduled = new AtomicBoolean();
-    private volatile Map<String, Finding> findings = Map.of();
+    private volatile Map<String, HealthFinding> findings = Map.of();
 
     // Written only by the installer thread.
 
@@ -74,13 +74,13 @@ public final class Installer {
     }
 
     /** Schedules the installation of the agreed state. If several states queue up, only the newest is installed. */
-    void install(int nodeId, AgreedState agreed, Configuration configuration) {
+    void install(int nodeId, AgreedState agreed, MaglevSettings configuration) {
         next.set(new Request(nodeId, agreed, configuration));
         requestReconcile();
     }
 
     /** Replaces this node's own health check results, by probe name. */
-    public void setFindings(Map<String, Finding> newFindings) {
+    public void setFindings(Map<String, HealthFinding> newFindings) {
         findings = newFindings;
         requestReconcile();
     }
@@ -112,7 +112,7 @@ public final class Installer {
             return;
         }
         Map<String, PlaneStatus> statuses = planes.reconcile(now.state());
-        Readiness readiness = new Readiness(now.state(), now.configuration(), findings, statuses.values());
+        AddressReadiness readiness = new AddressReadiness(now.state(), now.configuration(), findings, statuses.values());
         List<Problem> problems = new ArrayList<>();
         statuses.forEach((name, status) -> status.problems().forEach(text -> problems.add(new Problem(name, text))));
         problems.addAll(readiness.problems());
@@ -138,7 +138,7 @@ public final class Installer {
         return desired;
     }
 
-    private static List<Problem> run(ReconcileStep step, Readiness readiness) {
+    private static List<Problem> run(ReconcileStep step, AddressReadiness readiness) {
         try {
             return step.reconcile(readiness);
         } catch (RuntimeException | LinkageError e) {
@@ -168,7 +168,7 @@ public final class Installer {
 
     /** Returns whether a pool has the key {@code snat}. Only a data plane may call this, while it gets a state. */
     public boolean usesSnat(String pool) {
-        Configuration.PoolSettings settings =
+        MaglevSettings.PoolSettings settings =
                 desired == null ? null : desired.configuration().pools().get(pool);
         return settings != null && settings.snat();
     }

@@ -17,7 +17,7 @@ public final class NetworkEvents implements ReconcileStep, AutoCloseable {
     }
 
     @Override
-    public synchronized List<Problem> reconcile(Readiness readiness) {
+    public synchronized List<Problem> reconcile(AddressReadiness readiness) {
         boolean isNeeded = !readiness.state().addresses().isEmpty()
                 || !readiness.configuration().floating().isEmpty();
         if (isNeeded && watcher == null && !isClosed) {

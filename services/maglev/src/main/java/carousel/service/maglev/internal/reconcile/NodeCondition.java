@@ -13,7 +13,7 @@ import java.util.Map;
  * @param announcements what routers know about each address; empty if the node has no hook
  */
 public record NodeCondition(
-        Readiness readiness,
+        AddressReadiness readiness,
         Map<String, PlaneStatus> planes,
         List<Problem> problems,
         Map<InetAddress, RouteAnnouncer.Announcement> announcements) {}

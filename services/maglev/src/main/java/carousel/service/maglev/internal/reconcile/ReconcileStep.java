@@ -10,7 +10,7 @@ public interface ReconcileStep {
      *
      * @return the problems that remain, for the log and the status
      */
-    List<Problem> reconcile(Readiness readiness);
+    List<Problem> reconcile(AddressReadiness readiness);
 
     /**
      * Stops attracting packets, because the node stops. The data planes still forward. It may block.

@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.reconcile;
 
 import carousel.api.config.AddressText;
-import carousel.service.maglev.internal.reconcile.Readiness.Level;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.host.Programs;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -87,7 +87,7 @@ public final class RouteAnnouncer implements ReconcileStep {
     }
 
     @Override
-    public List<Problem> reconcile(Readiness readiness) {
+    public List<Problem> reconcile(AddressReadiness readiness) {
         Map<InetAddress, Level> levels = new LinkedHashMap<>();
         readiness.addresses().forEach((address, status) -> levels.put(address, status.level()));
         repeatNanos = TimeUnit.MILLISECONDS.toNanos(readiness.configuration().hookIntervalMillis());

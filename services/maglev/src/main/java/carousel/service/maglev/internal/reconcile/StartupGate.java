@@ -3,7 +3,7 @@ package carousel.service.maglev.internal.reconcile;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.agreement.AgreedState;
-import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ public final class StartupGate {
 
     private static final long QUORUM_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private record State(AgreedState agreed, Configuration configuration) {}
+    private record State(AgreedState agreed, MaglevSettings configuration) {}
 
     private final int nodeId;
     private final Installer installer;
@@ -36,7 +36,7 @@ public final class StartupGate {
         timeout = loop.newTimer(this::expired);
     }
 
-    public void apply(AgreedState agreed, Configuration configuration) {
+    public void apply(AgreedState agreed, MaglevSettings configuration) {
         if (isOpen || agreed.version() > 0 || !configuration.persistent()) {
             open(agreed, configuration);
             return;
@@ -47,7 +47,7 @@ public final class StartupGate {
         }
     }
 
-    private void open(AgreedState agreed, Configuration configuration) {
+    private void open(AgreedState agreed, MaglevSettings configuration) {
         isOpen = true;
         waiting = null;
         timeout.cancel();

@@ -7,12 +7,12 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.LookupTable;
 import carousel.api.maglev.Pool;
 import carousel.service.maglev.internal.agreement.AgreedState;
-import carousel.service.maglev.internal.agreement.Agreement;
+import carousel.service.maglev.internal.agreement.StateAgreement;
 import carousel.service.maglev.internal.agreement.SlowStart;
-import carousel.service.maglev.internal.config.Configuration;
-import carousel.service.maglev.internal.config.Configuration.AdminState;
-import carousel.service.maglev.internal.config.Configuration.BackendSettings;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.MaglevSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.AdminState;
+import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.table.MaglevTable;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -53,7 +53,7 @@ final class StateFactory {
     }
 
     /** Builds a state. It has no virtual addresses if this node is not a balancer. */
-    ForwardingState build(AgreedState agreed, Configuration configuration) {
+    ForwardingState build(AgreedState agreed, MaglevSettings configuration) {
         Map<String, Filled> kept = new HashMap<>();
         Map<String, Pool> pools = new HashMap<>();
         for (PoolSettings plan : configuration.pools().values()) {
@@ -89,7 +89,7 @@ final class StateFactory {
             backends.add(
                     new Backend(backend.name(), backend.address(), backend.encapsulation(), state, backend.port()));
             names.add(backend.name());
-            int step = agreed.steps().getOrDefault(SlowStart.name(plan, backend), Agreement.STEPS);
+            int step = agreed.steps().getOrDefault(SlowStart.name(plan, backend), StateAgreement.STEPS);
             weights.add(state == Backend.State.UP ? backend.weight() * step : 0);
         }
         LookupTable table = table(plan.name(), new Shares(plan.tableSize(), names, weights), kept);
@@ -170,7 +170,7 @@ final class StateFactory {
 
     /** Returns the pool of all balancers, to which IP fragments are redirected. It is empty if there is only one. */
     private Pool balancers(
-            AgreedState agreed, Configuration configuration, @Nullable Inet4Address own4, Map<String, Filled> kept) {
+            AgreedState agreed, MaglevSettings configuration, @Nullable Inet4Address own4, Map<String, Filled> kept) {
         List<Backend> backends = new ArrayList<>();
         for (int node : agreed.nodes()) {
             InetAddress address = own4 == null

@@ -11,9 +11,9 @@ import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.Echo;
 import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.config.Configuration.AdminState;
-import carousel.service.maglev.internal.config.Configuration.BackendSettings;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.AdminState;
+import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.health.Check;
 import carousel.service.maglev.internal.health.Probe;
 import carousel.service.maglev.internal.health.ServicePath;
@@ -48,7 +48,7 @@ class ConfigurationParserTest {
 
     @Test
     void appliesDefaults() throws InvalidConfigurationException {
-        Configuration configuration = ConfigurationParser.parse(keys(WEB));
+        MaglevSettings configuration = ConfigurationParser.parse(keys(WEB));
         assertEquals(
                 List.of(new VirtualAddress(
                         "web",
@@ -100,7 +100,7 @@ class ConfigurationParserTest {
                 "tunnel6.3000000000: 2001:db8:99::1",
                 "interfaces: eth0, eth1",
                 "persistent: yes");
-        Configuration configuration = ConfigurationParser.parse(keys);
+        MaglevSettings configuration = ConfigurationParser.parse(keys);
         PoolSettings pool = Objects.requireNonNull(configuration.pools().get("p"));
         assertEquals(
                 new BackendSettings(
@@ -201,7 +201,7 @@ class ConfigurationParserTest {
                         .getMessage());
     }
 
-    private static Configuration parseWeb(String... more) throws InvalidConfigurationException {
+    private static MaglevSettings parseWeb(String... more) throws InvalidConfigurationException {
         SortedMap<String, String> keys = keys(WEB);
         keys.putAll(keys(more));
         return ConfigurationParser.parse(keys);
@@ -228,7 +228,7 @@ class ConfigurationParserTest {
 
     @Test
     void keysOfListedBackendRefineIt() throws InvalidConfigurationException {
-        Configuration configuration = parseWeb("pool.web.backend.10.77.0.11.state: draining");
+        MaglevSettings configuration = parseWeb("pool.web.backend.10.77.0.11.state: draining");
         List<BackendSettings> backends =
                 Objects.requireNonNull(configuration.pools().get("web")).backends();
         assertEquals(
@@ -248,7 +248,7 @@ class ConfigurationParserTest {
 
     @Test
     void parsesAffinityNatAndFloatingAddresses() throws InvalidConfigurationException {
-        Configuration configuration = parseWeb(
+        MaglevSettings configuration = parseWeb(
                 "vip.web.affinity_s: 300",
                 "vip.web.affinity_prefix: 24",
                 "pool.web.encap: nat",
@@ -272,7 +272,7 @@ class ConfigurationParserTest {
 
     @Test
     void checksTheVirtualAddressThatServesTheChecksPort() throws InvalidConfigurationException {
-        Configuration configuration = parseWeb(
+        MaglevSettings configuration = parseWeb(
                 "tunnel.1: 10.99.0.1",
                 "vip.a.addr: 192.0.2.9",
                 "vip.a.port: 443",
@@ -282,6 +282,6 @@ class ConfigurationParserTest {
                 Packets.address("192.0.2.10"), 6, 80, Encapsulation.GRE, Packets.address("10.99.0.1"), 6080);
         assertEquals(
                 Map.of("web 10.77.0.11", List.of(path), "web 10.77.0.12", List.of(path)),
-                Probes.of(configuration, 1).stream().collect(Collectors.toMap(Probe::name, Probe::paths)));
+                ConfiguredProbes.of(configuration, 1).stream().collect(Collectors.toMap(Probe::name, Probe::paths)));
     }
 }

@@ -74,7 +74,7 @@ class KeysPageTest {
     }
 
     /** Parses the base with what the key requires, and with the key itself unless the value is null. */
-    private static Configuration parse(String key, @Nullable String value) throws InvalidConfigurationException {
+    private static MaglevSettings parse(String key, @Nullable String value) throws InvalidConfigurationException {
         Map<String, String> keys = new HashMap<>(BASE);
         if (REQUIRED.containsKey(key)) {
             keys.putAll(pairs(REQUIRED.get(key)));
@@ -91,7 +91,7 @@ class KeysPageTest {
     void onlyTheDocumentedDefaultEqualsOmittingTheKey(Map.Entry<String, String> row) throws Exception {
         String key = key(row.getKey());
         String value = row.getValue().replaceAll("<NAME>|<POOL>", key.endsWith(".addr") ? "10.0.0.1" : "web");
-        Configuration base = parse(key, null);
+        MaglevSettings base = parse(key, null);
         if (!value.startsWith("<")) {
             assertEquals(base, parse(key, value));
         }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maglev.Backend;
 import carousel.service.maglev.internal.agreement.AgreedState;
-import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.EarlierRelease;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,7 +57,7 @@ class BackendChangeTest {
                 7,
                 cluster.node(3)
                         .balancer
-                        .backendSettings(Configuration.BackendSettings::weight)
+                        .backendSettings(MaglevSettings.BackendSettings::weight)
                         .get("web/" + name));
         run(BackendChange.weight(selector, "1"));
         assertEquals(digest, cluster.node(3).digest());

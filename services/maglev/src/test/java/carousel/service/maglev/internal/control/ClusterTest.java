@@ -10,7 +10,7 @@ import carousel.api.maglev.Backend;
 import carousel.itest.doubles.ManualLoop;
 import carousel.service.maglev.internal.control.TestCluster.Node;
 import carousel.service.maglev.internal.packet.Packets;
-import carousel.service.maglev.internal.reconcile.Readiness;
+import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.StartupGate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -294,33 +294,33 @@ class ClusterTest {
         cluster.start();
         node(1).unreachable.addAll(List.of("10.77.0.11", "10.77.0.12"));
         loop.advanceMillis(6_500);
-        assertEquals(Readiness.Level.READY, node(1).readiness().level());
+        assertEquals(AddressReadiness.Level.READY, node(1).readiness().level());
         node(1).unreachable.add("10.77.0.13");
         loop.advanceMillis(6_500);
         assertEquals(Backend.State.UP, node(1).backend("10.77.0.13"));
         assertEquals(
-                Readiness.Status.blocked("This node reaches no backend of pool web (10.77.0.11: no response)."
+                AddressReadiness.Status.blocked("This node reaches no backend of pool web (10.77.0.11: no response)."
                         + " Check the network between this node and the backends."),
                 node(1).readiness());
-        assertEquals(Readiness.Level.READY, node(2).readiness().level());
+        assertEquals(AddressReadiness.Level.READY, node(2).readiness().level());
         node(1).unreachable.remove("10.77.0.12");
         loop.advanceMillis(6_500);
-        assertEquals(Readiness.Level.READY, node(1).readiness().level());
+        assertEquals(AddressReadiness.Level.READY, node(1).readiness().level());
     }
 
     @Test
     void addressIsPendingUntilFirstCheckPasses() {
         Node node = cluster.add(1, TestCluster.keys());
         loop.advanceMillis(50);
-        assertEquals(Readiness.Level.PENDING, node.readiness().level());
+        assertEquals(AddressReadiness.Level.PENDING, node.readiness().level());
         loop.advanceMillis(100);
-        assertEquals(Readiness.Level.READY, node.readiness().level());
+        assertEquals(AddressReadiness.Level.READY, node.readiness().level());
     }
 
     @Test
     void reconcilesEverySecond() {
         cluster.start();
-        List<Readiness> passes = new ArrayList<>();
+        List<AddressReadiness> passes = new ArrayList<>();
         node(1).installer.addStep(readiness -> {
             passes.add(readiness);
             return List.of();

@@ -2,7 +2,7 @@ package carousel.service.maglev.internal.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.service.maglev.internal.agreement.Candidacy.Presence;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
 import carousel.service.maglev.internal.packet.Packets;

@@ -12,7 +12,7 @@ import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
 import carousel.service.maglev.internal.agreement.HealthResults;
 import carousel.service.maglev.internal.agreement.SlowStartTimers;
-import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import java.util.ArrayList;
@@ -119,7 +119,7 @@ class GroupTest {
     void repeatsStepUntilAgreed() throws InvalidConfigurationException {
         SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
         keys.put("pool.web.slow_start_ms", "10000");
-        Configuration configuration = ConfigurationParser.parse(keys);
+        MaglevSettings configuration = ConfigurationParser.parse(keys);
         AgreedState first =
                 new AgreedState(1, 1, keys, new TreeMap<>(Map.of("web/10.77.0.11", 1)), Set.of(), Set.of(1));
         List<Integer> due = new ArrayList<>();

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.itest.doubles.ManualLoop;
 import carousel.service.maglev.internal.agreement.HealthResults;
-import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.health.CheckResult;
-import carousel.service.maglev.internal.reconcile.Finding;
+import carousel.service.maglev.internal.reconcile.HealthFinding;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ class HealthMonitorTest {
     private final HealthMonitor monitor =
             new HealthMonitor(1, loop, (probe, answer) -> pending.add(answer), reported::add, findings -> {});
 
-    private static Configuration configuration(String... changes) throws InvalidConfigurationException {
+    private static MaglevSettings configuration(String... changes) throws InvalidConfigurationException {
         TreeMap<String, String> keys = new TreeMap<>(Map.of(
                 "pool.web.backends", "10.77.0.11",
                 "pool.other.backends", "10.77.0.11",
@@ -127,10 +127,10 @@ class HealthMonitorTest {
         assertEquals(Map.of(), monitor.findings());
         completeCheck(false);
         completeCheck(true);
-        assertEquals(Map.of(FIRST, new Finding(false, "HTTP status 503")), monitor.findings());
+        assertEquals(Map.of(FIRST, new HealthFinding(false, "HTTP status 503")), monitor.findings());
         completeCheck(true);
         completeCheck(true);
-        assertEquals(Map.of(FIRST, new Finding(true, "")), monitor.findings());
+        assertEquals(Map.of(FIRST, new HealthFinding(true, "")), monitor.findings());
     }
 
     @Test
@@ -146,6 +146,6 @@ class HealthMonitorTest {
                 "web"));
         completeCheck(false);
         assertEquals(new HealthResults(Set.of(), true), last());
-        assertEquals(Map.of("floating/a/web 127.0.0.1", new Finding(false, "HTTP status 503")), monitor.findings());
+        assertEquals(Map.of("floating/a/web 127.0.0.1", new HealthFinding(false, "HTTP status 503")), monitor.findings());
     }
 }

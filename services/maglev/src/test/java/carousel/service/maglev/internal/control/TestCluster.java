@@ -14,7 +14,7 @@ import carousel.service.maglev.internal.packet.Packets;
 import carousel.service.maglev.internal.plane.MemoryPlane;
 import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.NodeCondition;
-import carousel.service.maglev.internal.reconcile.Readiness;
+import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -70,7 +70,7 @@ public final class TestCluster {
             return Objects.requireNonNull(installer.condition());
         }
 
-        Readiness.Status readiness() {
+        AddressReadiness.Status readiness() {
             return condition().readiness().of(Packets.address("192.0.2.10"));
         }
 

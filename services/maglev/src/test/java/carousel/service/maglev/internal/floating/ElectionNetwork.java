@@ -3,8 +3,8 @@ package carousel.service.maglev.internal.floating;
 import carousel.api.cpg.GroupMember;
 import carousel.itest.doubles.ManualLoop;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
-import carousel.service.maglev.internal.agreement.Candidacy;
-import carousel.service.maglev.internal.agreement.Candidacy.Presence;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
@@ -130,7 +130,7 @@ final class ElectionNetwork {
     void deliverFrom(Node sender) {
         ByteBuffer message = sender.outbox.poll();
         if (message != null) {
-            Candidacy candidacy = (Candidacy) BalancerMessages.decode(message).orElseThrow();
+            OwnerCandidacy candidacy = (OwnerCandidacy) BalancerMessages.decode(message).orElseThrow();
             peers(sender).forEach(peer -> peer.elector.delivered(sender.member, candidacy));
         }
     }

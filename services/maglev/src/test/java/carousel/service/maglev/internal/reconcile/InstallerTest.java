@@ -256,7 +256,7 @@ class InstallerTest {
         installer.add(new Plane("tun"), 0, 1);
         installer.addStep(new ReconcileStep() {
             @Override
-            public List<Problem> reconcile(Readiness readiness) {
+            public List<Problem> reconcile(AddressReadiness readiness) {
                 return List.of();
             }
 

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.maglev.PlaneStatus;
 import carousel.itest.doubles.ManualLoop;
 import carousel.service.maglev.internal.agreement.AgreedState;
-import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.control.TestCluster;
 import carousel.service.maglev.internal.packet.Packets;
-import carousel.service.maglev.internal.reconcile.Readiness.Level;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer.Announcement;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -185,8 +185,8 @@ class RouteAnnouncerTest {
     void repeatsAnnouncement() throws Exception {
         SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
         keys.remove("check.web.port");
-        Configuration configuration = ConfigurationParser.parse(keys);
-        Readiness readiness = new Readiness(
+        MaglevSettings configuration = ConfigurationParser.parse(keys);
+        AddressReadiness readiness = new AddressReadiness(
                 new StateFactory(1)
                         .build(new AgreedState(1, 1, keys, new TreeMap<>(), Set.of(), Set.of(1)), configuration),
                 configuration,

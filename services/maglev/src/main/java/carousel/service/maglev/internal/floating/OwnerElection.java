@@ -1,9 +1,9 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.api.cpg.GroupMember;
-import carousel.service.maglev.internal.agreement.Candidacy;
-import carousel.service.maglev.internal.agreement.Candidacy.Bid;
-import carousel.service.maglev.internal.agreement.Candidacy.Tenure;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * <p>After each membership change, the members exchange their candidacies, and the previous owners stay until that is
  * complete. A node can send only when the ring is synchronised, so it knows by then whether it still has quorum.
  */
-final class Election {
+final class OwnerElection {
     private record Entry(GroupMember member, Bid bid) {}
 
     private List<GroupMember> members = List.of();
-    private final Map<GroupMember, Candidacy> candidacies = new TreeMap<>();
+    private final Map<GroupMember, OwnerCandidacy> candidacies = new TreeMap<>();
     private final SortedMap<String, GroupMember> owners = new TreeMap<>();
     private boolean isExchanging;
 
@@ -51,7 +51,7 @@ final class Election {
     }
 
     /** Applies a candidacy. Ignores one that was sent to an earlier membership. */
-    void delivered(GroupMember sender, Candidacy candidacy) {
+    void delivered(GroupMember sender, OwnerCandidacy candidacy) {
         if (candidacy.view() != view() || !members.contains(sender)) {
             return;
         }
@@ -144,7 +144,7 @@ final class Election {
 
     /** Returns a member's bid if the member is eligible; otherwise null. */
     private @Nullable Bid bid(String name, GroupMember member) {
-        Candidacy candidacy = candidacies.get(member);
+        OwnerCandidacy candidacy = candidacies.get(member);
         Bid bid = candidacy == null ? null : candidacy.bids().get(name);
         return bid != null && bid.isEligible() ? bid : null;
     }
@@ -155,12 +155,12 @@ final class Election {
     }
 
     /** Returns the candidacy of the best eligible member other than the owner. */
-    Optional<Candidacy> standby(String name) {
+    Optional<OwnerCandidacy> standby(String name) {
         return best(name, entry -> !entry.member().equals(owners.get(name))).map(won -> candidacies.get(won.member()));
     }
 
     /** Returns a member's latest candidacy for the current membership. */
-    Optional<Candidacy> candidacy(GroupMember member) {
+    Optional<OwnerCandidacy> candidacy(GroupMember member) {
         return Optional.ofNullable(candidacies.get(member));
     }
 }

@@ -2,8 +2,8 @@ package carousel.service.maglev.internal.config;
 
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.VirtualAddress;
-import carousel.service.maglev.internal.config.Configuration.BackendSettings;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.health.Check;
 import carousel.service.maglev.internal.health.Probe;
 import carousel.service.maglev.internal.health.ServicePath;
@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Derives the probes that a node runs from the configuration. */
-public final class Probes {
+public final class ConfiguredProbes {
     private static final String FLOATING_PREFIX = "floating/";
 
-    private Probes() {}
+    private ConfiguredProbes() {}
 
-    public static Collection<Probe> of(Configuration configuration, int nodeId) {
+    public static Collection<Probe> of(MaglevSettings configuration, int nodeId) {
         Map<String, Probe> probes = new TreeMap<>();
         for (PoolSettings pool : configuration.pools().values()) {
             Check check = pool.check();
@@ -36,7 +36,7 @@ public final class Probes {
                         .map(found -> path(configuration, nodeId, found, backend))
                         .toList();
                 Probe probe = new Probe(Probe.name(check, backend.address()), check, backend.address(), paths);
-                probes.merge(probe.name(), probe, Probes::merge);
+                probes.merge(probe.name(), probe, ConfiguredProbes::merge);
             }
         }
         configuration.floating().forEach(floating -> floating.probes().forEach(own -> probes.put(own.name(), own)));
@@ -58,7 +58,7 @@ public final class Probes {
      * have it.
      */
     private static Optional<VirtualAddress> addressToCheck(
-            Configuration configuration, PoolSettings pool, Check check) {
+            MaglevSettings configuration, PoolSettings pool, Check check) {
         List<VirtualAddress> own = configuration.addresses().stream()
                 .filter(address -> address.pool().equals(pool.name()))
                 .toList();
@@ -72,7 +72,7 @@ public final class Probes {
     }
 
     private static ServicePath path(
-            Configuration configuration, int nodeId, VirtualAddress address, BackendSettings backend) {
+            MaglevSettings configuration, int nodeId, VirtualAddress address, BackendSettings backend) {
         return new ServicePath(
                 address.address(),
                 address.protocol(),

@@ -5,4 +5,4 @@ package carousel.service.maglev.internal.reconcile;
  *
  * @param detail why the backend is dead, or what the check could not prove for a live one; otherwise empty
  */
-public record Finding(boolean isAlive, String detail) {}
+public record HealthFinding(boolean isAlive, String detail) {}

@@ -5,12 +5,12 @@ import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
 /** Parses numeric IP addresses. Never resolves host names. */
-public final class AddressLiteral {
+public final class NumericAddress {
     private static final String BYTE = "(25[0-5]|2[0-4][0-9]|1?[0-9]{1,2})";
     private static final Pattern V4 = Pattern.compile(BYTE + "(\\." + BYTE + "){3}");
     private static final Pattern V6 = Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
-    private AddressLiteral() {}
+    private NumericAddress() {}
 
     /**
      * Parses an IPv4 or IPv6 literal.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param floating sorted by name
  * @param hookIntervalMillis how often the hook repeats an announcement; 0 for never
  */
-public record Configuration(
+public record MaglevSettings(
         HashKey hashKey,
         Map<Integer, Inet4Address> tunnels4,
         Map<Integer, Inet6Address> tunnels6,

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** A section of {@code corosync.conf} that is being written. Keys and subsections keep their order. */
-final class Section {
+final class GeneratedSection {
     /** With the key and the indentation, such a value still fits into Corosync's 512 bytes per line. */
     private static final int MAX_VALUE_BYTES = 400;
 
@@ -15,7 +15,7 @@ final class Section {
     private static final Pattern NOT_IN_VALUE = Pattern.compile("[{}\\p{Cc}]");
 
     private final Map<String, String> values = new LinkedHashMap<>();
-    private final Map<String, Section> sections = new LinkedHashMap<>();
+    private final Map<String, GeneratedSection> sections = new LinkedHashMap<>();
     private final Map<String, Integer> nameCounts = new LinkedHashMap<>();
 
     /** Returns whether Corosync would read the text back as a value. It has no quoting, so a brace opens a section. */
@@ -25,7 +25,7 @@ final class Section {
     }
 
     /** Sets a key. The value must be {@linkplain #isWritable writable}. */
-    Section set(String key, Object value) {
+    GeneratedSection set(String key, Object value) {
         if (!isWritable(value.toString())) {
             throw new IllegalArgumentException("The value of " + key + " cannot be written to corosync.conf.");
         }
@@ -34,12 +34,12 @@ final class Section {
     }
 
     /** Returns the subsection with this name, and creates it if necessary. */
-    Section section(String name) {
-        return sections.computeIfAbsent(name, unused -> new Section());
+    GeneratedSection section(String name) {
+        return sections.computeIfAbsent(name, unused -> new GeneratedSection());
     }
 
     /** Adds a subsection under a valid, unused name that resembles the wanted one, and returns that name. */
-    String add(String wantedName, Section section) {
+    String add(String wantedName, GeneratedSection section) {
         String valid = NOT_IN_NAME.matcher(wantedName).replaceAll("_");
         String base = valid.isEmpty() ? "unnamed" : valid.substring(0, Math.min(valid.length(), MAX_NAME_LENGTH));
         String name = base;

@@ -6,8 +6,8 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
-import carousel.service.maglev.internal.config.Configuration;
-import carousel.service.maglev.internal.config.Configuration.PoolSettings;
+import carousel.service.maglev.internal.config.MaglevSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.health.Check;
 import carousel.service.maglev.internal.health.Probe;
 import java.net.InetAddress;
@@ -24,7 +24,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides for each virtual address whether this node can forward its packets now. Immutable. */
-public final class Readiness {
+public final class AddressReadiness {
     /** Whether this node can forward an address, from worst to best. */
     public enum Level {
         BLOCKED,
@@ -47,14 +47,14 @@ public final class Readiness {
     }
 
     private final ForwardingState state;
-    private final Configuration configuration;
-    private final Map<String, Finding> findings;
+    private final MaglevSettings configuration;
+    private final Map<String, HealthFinding> findings;
     private final Map<InetAddress, Status> addresses = new LinkedHashMap<>();
 
-    Readiness(
+    AddressReadiness(
             ForwardingState state,
-            Configuration configuration,
-            Map<String, Finding> findings,
+            MaglevSettings configuration,
+            Map<String, HealthFinding> findings,
             Collection<PlaneStatus> planes) {
         this.state = state;
         this.configuration = configuration;
@@ -102,7 +102,7 @@ public final class Readiness {
         String example = "";
         for (Backend backend : pool.backends()) {
             if (backend.state() == Backend.State.UP) {
-                Optional<Finding> finding = finding(pool, backend);
+                Optional<HealthFinding> finding = finding(pool, backend);
                 if (finding.isEmpty()) {
                     isPending = true;
                 } else if (finding.get().isAlive()) {
@@ -130,7 +130,7 @@ public final class Readiness {
     }
 
     /** Returns this node's own verdict on a backend, unless the backend has no check or no result yet. */
-    public Optional<Finding> finding(Pool pool, Backend backend) {
+    public Optional<HealthFinding> finding(Pool pool, Backend backend) {
         return Optional.ofNullable(checkOf(pool)).map(check -> findings.get(Probe.name(check, backend.address())));
     }
 
@@ -176,12 +176,12 @@ public final class Readiness {
         return state;
     }
 
-    public Configuration configuration() {
+    public MaglevSettings configuration() {
         return configuration;
     }
 
     /** Returns this node's own health check results, by probe name. */
-    public Map<String, Finding> findings() {
+    public Map<String, HealthFinding> findings() {
         return findings;
     }
 }

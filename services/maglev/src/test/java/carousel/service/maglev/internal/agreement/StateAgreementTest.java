@@ -16,19 +16,19 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests group members whose messages are delivered manually. */
-class AgreementTest {
+class StateAgreementTest {
     private static final Set<String> DEAD = Set.of("web 10.77.0.11");
 
     /** A member with its sent messages and the number of its discarded proposals. */
-    private static final class Member implements Agreement.Listener {
+    private static final class Member implements StateAgreement.Listener {
         final GroupMember id;
         final List<ByteBuffer> sent = new ArrayList<>();
-        final Agreement agreement;
+        final StateAgreement agreement;
         int overtaken;
 
         Member(int nodeId, String mtu) throws InvalidConfigurationException {
             id = new GroupMember(nodeId, 100);
-            agreement = new Agreement(new TreeMap<>(Map.of("mtu", mtu)), () -> 0, sent::add, this);
+            agreement = new StateAgreement(new TreeMap<>(Map.of("mtu", mtu)), () -> 0, sent::add, this);
         }
 
         @Override

@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 
 /** Runs health checks. */
 @FunctionalInterface
-public interface Prober {
+public interface BackendProber {
     /** Runs one check. Calls back at most once, on the event loop, when the check has ended or timed out. */
     void check(Probe probe, Consumer<CheckResult> callback);
 }

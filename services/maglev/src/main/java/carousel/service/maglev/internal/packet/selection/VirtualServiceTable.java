@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds a packet's service by its destination, in an immutable hash table with open addressing. */
-public final class ServiceTable {
+public final class VirtualServiceTable {
     private static final Comparator<VirtualService> SPECIFIC_LAST = Comparator.comparingInt(
                     (VirtualService service) -> service.address().protocol())
             .thenComparingInt(service -> service.address().port());
@@ -23,7 +23,7 @@ public final class ServiceTable {
     /** The addresses of {@link #all}, in the same order. */
     private final PackedAddress[] addresses;
 
-    ServiceTable(List<VirtualService> services) {
+    VirtualServiceTable(List<VirtualService> services) {
         int capacity = Integer.highestOneBit(Math.max(1, services.size())) * 4;
         this.services = new VirtualService[capacity];
         keys = new long[capacity * 3];

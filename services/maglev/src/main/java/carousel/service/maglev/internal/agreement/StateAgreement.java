@@ -7,7 +7,7 @@ import carousel.service.maglev.internal.agreement.BalancerMessages.Message;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Settle;
 import carousel.service.maglev.internal.agreement.BalancerMessages.State;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Steps;
-import carousel.service.maglev.internal.config.Configuration;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Replicates the balancers' state. Every member applies the same messages and membership changes in the same order.
  * When members join, all members send their state and the newest configuration wins. Use only on the event loop.
  */
-public final class Agreement {
+public final class StateAgreement {
     /** The number of slow start steps in which a new backend reaches its full share. */
     public static final int STEPS = 10;
 
@@ -68,7 +68,7 @@ public final class Agreement {
     private long sinceNanos;
 
     /** The parsed agreed keys, or the last valid configuration if this release cannot parse them. */
-    private Configuration configuration;
+    private MaglevSettings configuration;
 
     private boolean isConfigurationValid = true;
 
@@ -96,7 +96,7 @@ public final class Agreement {
      * @param group multicasts a message to all members, including this one
      * @throws InvalidConfigurationException if the keys are invalid
      */
-    public Agreement(SortedMap<String, String> keys, LongSupplier nanoTime, Consumer<ByteBuffer> group, Listener listener)
+    public StateAgreement(SortedMap<String, String> keys, LongSupplier nanoTime, Consumer<ByteBuffer> group, Listener listener)
             throws InvalidConfigurationException {
         configuration = ConfigurationParser.parse(keys);
         agreed = new AgreedState(0, 0, keys, new TreeMap<>(), Set.of(), Set.of());
@@ -110,7 +110,7 @@ public final class Agreement {
         return agreed;
     }
 
-    public Configuration configuration() {
+    public MaglevSettings configuration() {
         return configuration;
     }
 
@@ -319,7 +319,7 @@ public final class Agreement {
             return;
         }
         try {
-            Configuration after = ConfigurationParser.parse(keys);
+            MaglevSettings after = ConfigurationParser.parse(keys);
             Set<String> dead = agreed.dead();
             SortedMap<String, Integer> steps = SlowStart.next(agreed.steps(), configuration, dead, after, dead);
             configuration = after;

@@ -6,14 +6,14 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * A node's input to the {@code Election}. The node sends it after each membership change, and whenever it changes.
+ * A node's input to the {@code OwnerElection}. The node sends it after each membership change, and whenever it changes.
  *
  * @param view a hash of the group's members at the time of sending
  * @param endsExchange makes all members stop waiting for the missing candidacies
  * @param bids by the name of the section in {@code maglev.floating}
  * @param presence how the node appears on the networks of the floating addresses
  */
-public record Candidacy(int view, boolean endsExchange, SortedMap<String, Bid> bids, Presence presence)
+public record OwnerCandidacy(int view, boolean endsExchange, SortedMap<String, Bid> bids, Presence presence)
         implements BalancerMessages.Message {
 
     /**
