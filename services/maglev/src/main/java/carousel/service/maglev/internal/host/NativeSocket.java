@@ -2,7 +2,6 @@ package carousel.service.maglev.internal.host;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
-import com.sun.jna.NativeLibrary;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -12,7 +11,7 @@ import java.util.List;
 
 /** A non-blocking Linux socket of a kind that Java does not offer. Do not close it while another thread uses it. */
 public final class NativeSocket implements AutoCloseable {
-    public static final int NETLINK = 16;
+    static final int NETLINK = 16;
     public static final int PACKET = 17;
     public static final int STREAM = 1;
     public static final int DATAGRAM = 2;
@@ -25,42 +24,9 @@ public final class NativeSocket implements AutoCloseable {
     private static final int SOCKET_LEVEL = 1;
     private static final int RECEIVE_BUFFER_FORCE = 33;
     private static final int ATTACH_FILTER = 26;
-    private static final int EINTR = 4;
-    private static final int EAGAIN = 11;
     private static final short READABLE = 1;
     private static final int POLL_ENTRY_BYTES = 8;
     private static final int ADDRESS_BYTES = 28;
-
-    /** The C functions. They are bound when this class is first used, so a node that needs none does not load JNA. */
-    private static final class Calls {
-        static {
-            Native.register(Calls.class, NativeLibrary.getProcess());
-        }
-
-        private Calls() {}
-
-        static native int socket(int family, int type, int protocol);
-
-        static native int bind(int socket, byte[] address, int length);
-
-        static native int listen(int socket, int backlog);
-
-        static native int getsockname(int socket, byte[] address, int[] length);
-
-        static native int setsockopt(int socket, int level, int option, byte[] value, int length);
-
-        static native long sendto(int socket, byte[] data, long length, int flags, byte[] address, int addressLength);
-
-        static native long send(int socket, byte[] data, long length, int flags);
-
-        static native long recv(int socket, byte[] data, long length, int flags);
-
-        static native int poll(byte[] entries, long count, int timeoutMillis);
-
-        static native int close(int socket);
-
-        static native String strerror(int errno);
-    }
 
     private final int descriptor;
     private boolean isClosed;
@@ -71,8 +37,14 @@ public final class NativeSocket implements AutoCloseable {
 
     /** Opens a socket. The arguments are those of socket(2). */
     public static NativeSocket open(int family, int type, int protocol) throws IOException {
+        loadLibC();
+        return new NativeSocket(checked(LibC.socket(family, type | NON_BLOCKING | CLOSE_ON_EXEC, protocol)));
+    }
+
+    /** Binds the C functions on first use, so that a node that needs none does not load JNA. */
+    static void loadLibC() throws IOException {
         try {
-            return new NativeSocket(checked(Calls.socket(family, type | NON_BLOCKING | CLOSE_ON_EXEC, protocol)));
+            LibC.load();
         } catch (LinkageError e) {
             throw new IOException("JNA cannot load its native library", e);
         }
@@ -86,7 +58,7 @@ public final class NativeSocket implements AutoCloseable {
     private static int checked(long result) throws IOException {
         if (result < 0) {
             int errno = Native.getLastError();
-            throw new IOException(Calls.strerror(errno));
+            throw new IOException(LibC.strerror(errno));
         }
         return (int) result;
     }
@@ -104,25 +76,25 @@ public final class NativeSocket implements AutoCloseable {
     }
 
     void bind(byte[] socketAddress) throws IOException {
-        checked(Calls.bind(descriptor, socketAddress, socketAddress.length));
+        checked(LibC.bind(descriptor, socketAddress, socketAddress.length));
     }
 
     /** Binds the socket to a free port of a local address, and returns the port. */
     public int bindToFreePort(InetAddress address) throws IOException {
         bind(socketAddress(address));
         byte[] bound = new byte[ADDRESS_BYTES];
-        checked(Calls.getsockname(descriptor, bound, new int[] {bound.length}));
+        checked(LibC.getsockname(descriptor, bound, new int[] {bound.length}));
         return Short.toUnsignedInt(ByteBuffer.wrap(bound).getShort(2));
     }
 
     public void listen() throws IOException {
-        checked(Calls.listen(descriptor, 1));
+        checked(LibC.listen(descriptor, 1));
     }
 
     /** Enlarges the receive buffer. Without {@code CAP_NET_ADMIN}, the buffer keeps its size. */
     public void enlargeReceiveBuffer(int sizeBytes) {
         byte[] value = structure(Integer.BYTES).putInt(sizeBytes).array();
-        Calls.setsockopt(descriptor, SOCKET_LEVEL, RECEIVE_BUFFER_FORCE, value, value.length);
+        LibC.setsockopt(descriptor, SOCKET_LEVEL, RECEIVE_BUFFER_FORCE, value, value.length);
     }
 
     /** Replaces the filter that decides which packets the socket receives. */
@@ -135,27 +107,27 @@ public final class NativeSocket implements AutoCloseable {
             program.setShort(0, (short) filter.length());
             program.setPointer(Native.POINTER_SIZE, instructions);
             byte[] value = program.getByteArray(0, 2 * Native.POINTER_SIZE);
-            checked(Calls.setsockopt(descriptor, SOCKET_LEVEL, ATTACH_FILTER, value, value.length));
+            checked(LibC.setsockopt(descriptor, SOCKET_LEVEL, ATTACH_FILTER, value, value.length));
         }
     }
 
     public void send(byte[] data, InetAddress destination) throws IOException {
-        checked(Calls.sendto(descriptor, data, data.length, 0, socketAddress(destination), ADDRESS_BYTES));
+        checked(LibC.sendto(descriptor, data, data.length, 0, socketAddress(destination), ADDRESS_BYTES));
     }
 
-    /** Sends to the kernel on a netlink socket, or through the interface of a bound packet socket. */
+    /** Sends through the interface of a bound packet socket. */
     public void send(byte[] data) throws IOException {
-        checked(Calls.send(descriptor, data, data.length, 0));
+        checked(LibC.send(descriptor, data, data.length, 0));
     }
 
     void setOption(int level, int option, byte[] value) throws IOException {
-        checked(Calls.setsockopt(descriptor, level, option, value, value.length));
+        checked(LibC.setsockopt(descriptor, level, option, value, value.length));
     }
 
     /** Receives one datagram, and truncates it if it does not fit. Returns its length, or -1 if there is none. */
     public int receive(byte[] buffer) throws IOException {
-        long length = Calls.recv(descriptor, buffer, buffer.length, 0);
-        if (length < 0 && (Native.getLastError() == EAGAIN || Native.getLastError() == EINTR)) {
+        long length = LibC.recv(descriptor, buffer, buffer.length, 0);
+        if (length < 0 && (Native.getLastError() == LibC.EAGAIN || Native.getLastError() == LibC.EINTR)) {
             return -1;
         }
         return checked(length);
@@ -167,14 +139,15 @@ public final class NativeSocket implements AutoCloseable {
                 ByteBuffer.allocate(POLL_ENTRY_BYTES * sockets.size()).order(ByteOrder.nativeOrder());
         sockets.forEach(
                 socket -> entries.putInt(socket.descriptor).putShort(READABLE).putShort((short) 0));
-        Calls.poll(entries.array(), sockets.size(), timeoutMillis);
+        LibC.load();
+        LibC.poll(entries.array(), sockets.size(), timeoutMillis);
     }
 
     @Override
     public void close() {
         if (!isClosed) {
             isClosed = true;
-            Calls.close(descriptor);
+            LibC.close(descriptor);
         }
     }
 }

@@ -1,6 +1,9 @@
 package carousel.service.maglev.internal.nat;
 
-import carousel.service.maglev.internal.host.NativeSocket;
+import carousel.service.maglev.internal.host.LibC;
+import carousel.service.maglev.internal.host.Netlink;
+import carousel.service.maglev.internal.host.Netlink.Subsystem;
+import carousel.service.maglev.internal.host.NetlinkMessage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -17,25 +20,14 @@ import java.util.function.Predicate;
  * numbers are those of the kernel's headers {@code nf_tables.h} and {@code nfnetlink_conntrack.h}.
  */
 final class Netfilter {
-    private static final int NETLINK_NETFILTER = 12;
-    private static final int HEADER_BYTES = 16;
     private static final int FAMILY_HEADER_BYTES = 4;
     private static final int ATTRIBUTE_HEADER_BYTES = 4;
-    private static final int ATTRIBUTE_TYPE_MASK = 0x3fff;
     private static final int NESTED = 0x8000;
-    private static final int BUFFER_BYTES = 64 << 10;
-    private static final int ENOENT = 2;
 
-    private static final int ERROR = 2;
-    private static final int DONE = 3;
     private static final int GET_CONNECTION = 0x101;
     private static final int DELETE_CONNECTION = 0x102;
     private static final int GET_GENERATION = 0xa10;
     private static final int GET_OBJECT = 0xa13;
-
-    private static final int REQUEST = 1;
-    private static final int ACKNOWLEDGE = 4;
-    private static final int DUMP = 0x300;
 
     private static final int GENERATION_ID = 1;
     private static final int OBJECT_TABLE = 1;
@@ -74,8 +66,8 @@ final class Netfilter {
     /** Returns a number that changes whenever any program changes any table. */
     static int generation() throws IOException {
         int[] generation = new int[1];
-        try (NativeSocket socket = open()) {
-            exchange(socket, request(GET_GENERATION, ACKNOWLEDGE, 0, new byte[0]), (family, attributes) -> {
+        try (Netlink socket = Netlink.open(Subsystem.NETFILTER)) {
+            exchange(socket, GET_GENERATION, Netlink.ACKNOWLEDGE, body(0, new byte[0]), (family, attributes) -> {
                 generation[0] = attribute(attributes, GENERATION_ID).getInt();
             });
         }
@@ -85,8 +77,8 @@ final class Netfilter {
     /** Returns the named counters of a table. */
     static Map<String, Counter> counters(String table) throws IOException {
         Map<String, Counter> counters = new HashMap<>();
-        try (NativeSocket socket = open()) {
-            exchange(socket, request(GET_OBJECT, DUMP, 0, new byte[0]), (family, attributes) -> {
+        try (Netlink socket = Netlink.open(Subsystem.NETFILTER)) {
+            exchange(socket, GET_OBJECT, Netlink.DUMP, body(0, new byte[0]), (family, attributes) -> {
                 ByteBuffer data = attribute(attributes, OBJECT_DATA);
                 ByteBuffer packets = attribute(data, COUNTER_PACKETS);
                 if (text(attribute(attributes, OBJECT_TABLE)).equals(table) && packets.remaining() == Long.BYTES) {
@@ -103,16 +95,16 @@ final class Netfilter {
 
     /** Deletes the tracked connections that match, so that their next packet selects a backend again. */
     static void deleteConnections(Predicate<Connection> isStale) throws IOException {
-        List<byte[]> deletions = new ArrayList<>();
-        try (NativeSocket socket = open()) {
-            exchange(socket, request(GET_CONNECTION, DUMP, 0, new byte[0]), (family, attributes) -> {
+        List<ByteBuffer> deletions = new ArrayList<>();
+        try (Netlink socket = Netlink.open(Subsystem.NETFILTER)) {
+            exchange(socket, GET_CONNECTION, Netlink.DUMP, body(0, new byte[0]), (family, attributes) -> {
                 ByteBuffer original = attribute(attributes, ORIGINAL_TUPLE);
                 if (isStale.test(connection(original, attribute(attributes, REPLY_TUPLE)))) {
-                    deletions.add(request(DELETE_CONNECTION, ACKNOWLEDGE, family, nested(ORIGINAL_TUPLE, original)));
+                    deletions.add(body(family, nested(ORIGINAL_TUPLE, original)));
                 }
             });
-            for (byte[] deletion : deletions) {
-                exchange(socket, deletion, (family, attributes) -> {});
+            for (ByteBuffer deletion : deletions) {
+                exchange(socket, DELETE_CONNECTION, Netlink.ACKNOWLEDGE, deletion, (family, attributes) -> {});
             }
         }
     }
@@ -147,24 +139,13 @@ final class Netfilter {
 
     /** Returns an attribute's value in network byte order. It is empty if the list has no such attribute. */
     private static ByteBuffer attribute(ByteBuffer list, int type) {
-        ByteBuffer headers = list.duplicate().order(ByteOrder.nativeOrder());
-        int at = 0;
-        while (at + ATTRIBUTE_HEADER_BYTES <= headers.limit()) {
-            int length = Short.toUnsignedInt(headers.getShort(at));
-            if (length < ATTRIBUTE_HEADER_BYTES || at + length > headers.limit()) {
-                break; // The data of another program's object need not be a list.
-            }
-            if ((headers.getShort(at + 2) & ATTRIBUTE_TYPE_MASK) == type) {
-                return headers.slice(at + ATTRIBUTE_HEADER_BYTES, length - ATTRIBUTE_HEADER_BYTES);
-            }
-            at += aligned(length);
-        }
-        return ByteBuffer.allocate(0);
+        ByteBuffer value = NetlinkMessage.attribute(list, 0, type);
+        return value == null ? ByteBuffer.allocate(0) : value.order(ByteOrder.BIG_ENDIAN);
     }
 
     private static byte[] nested(int type, ByteBuffer value) {
         int length = ATTRIBUTE_HEADER_BYTES + value.remaining();
-        return ByteBuffer.allocate(aligned(length))
+        return ByteBuffer.allocate(NetlinkMessage.aligned(length))
                 .order(ByteOrder.nativeOrder())
                 .putShort((short) length)
                 .putShort((short) (type | NESTED))
@@ -172,45 +153,25 @@ final class Netfilter {
                 .array();
     }
 
-    private static int aligned(int bytes) {
-        return (bytes + 3) & ~3;
+    private static ByteBuffer body(int family, byte[] attributes) {
+        return ByteBuffer.allocate(FAMILY_HEADER_BYTES + attributes.length)
+                .put(0, (byte) family)
+                .put(FAMILY_HEADER_BYTES, attributes);
     }
 
-    private static NativeSocket open() throws IOException {
-        return NativeSocket.open(NativeSocket.NETLINK, NativeSocket.RAW, NETLINK_NETFILTER);
-    }
-
-    private static byte[] request(int type, int flags, int family, byte[] attributes) {
-        int length = HEADER_BYTES + FAMILY_HEADER_BYTES + attributes.length;
-        return ByteBuffer.allocate(length)
-                .order(ByteOrder.nativeOrder())
-                .putInt(length)
-                .putShort((short) type)
-                .putShort((short) (REQUEST | flags))
-                .put(HEADER_BYTES, (byte) family)
-                .put(HEADER_BYTES + FAMILY_HEADER_BYTES, attributes)
-                .array();
-    }
-
-    /** Reads the response without waiting, because the kernel prepares each part during the previous system call. */
-    private static void exchange(NativeSocket socket, byte[] request, Reader reader) throws IOException {
-        socket.send(request);
-        byte[] buffer = new byte[BUFFER_BYTES];
-        ByteBuffer messages = ByteBuffer.wrap(buffer).order(ByteOrder.nativeOrder());
-        for (int end = socket.receive(buffer); end > 0; end = socket.receive(buffer)) {
-            for (int at = 0; at < end; at += aligned(messages.getInt(at))) {
-                int type = messages.getShort(at + 4);
-                if (type == ERROR || type == DONE) {
-                    int errno = -messages.getInt(at + HEADER_BYTES);
-                    if (errno > 0 && errno != ENOENT) { // A connection can expire before it is deleted.
-                        throw new IOException("netfilter responded with error " + errno);
-                    }
-                    return;
-                }
-                int start = HEADER_BYTES + FAMILY_HEADER_BYTES;
-                reader.read(buffer[at + HEADER_BYTES], messages.slice(at + start, messages.getInt(at) - start));
+    private static void exchange(Netlink socket, int type, int flags, ByteBuffer request, Reader reader)
+            throws IOException {
+        try {
+            socket.exchange(
+                    type,
+                    flags,
+                    request,
+                    body -> reader.read(
+                            body.get(0), body.position(FAMILY_HEADER_BYTES).slice()));
+        } catch (Netlink.RejectedException e) {
+            if (e.errno != LibC.ENOENT) { // A connection can expire before it is deleted.
+                throw new IOException("netfilter responded with error " + e.errno, e);
             }
         }
-        throw new IOException("the response of netfilter is incomplete");
     }
 }

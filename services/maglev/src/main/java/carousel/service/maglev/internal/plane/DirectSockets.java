@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.plane;
 
+import carousel.service.maglev.internal.host.LibC;
+import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.packet.ip.PackedAddress;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;

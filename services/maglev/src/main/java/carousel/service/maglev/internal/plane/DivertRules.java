@@ -1,7 +1,9 @@
 package carousel.service.maglev.internal.plane;
 
 import carousel.api.maglev.Backend;
-import carousel.service.maglev.internal.plane.Netlink.Kind;
+import carousel.service.maglev.internal.host.Netlink;
+import carousel.service.maglev.internal.host.Netlink.Kind;
+import carousel.service.maglev.internal.host.NetlinkMessage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,12 @@
 package carousel.service.maglev.internal.plane;
 
 import carousel.api.config.AddressText;
+import carousel.service.maglev.internal.host.LibC;
+import carousel.service.maglev.internal.host.Netlink;
+import carousel.service.maglev.internal.host.Netlink.Kind;
+import carousel.service.maglev.internal.host.NetlinkMessage;
 import carousel.service.maglev.internal.plane.HostNetwork.Address;
 import carousel.service.maglev.internal.plane.HostNetwork.Link;
-import carousel.service.maglev.internal.plane.Netlink.Kind;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -47,7 +50,7 @@ public final class FloatingNetwork implements AutoCloseable {
     /** Reads the host's interfaces and addresses. */
     public static FloatingNetwork open() throws IOException {
         TunPlane.loadNativeCalls();
-        Netlink netlink = Netlink.open();
+        Netlink netlink = Netlink.open(Netlink.Subsystem.ROUTING);
         try {
             return new FloatingNetwork(netlink, HostNetwork.read(netlink));
         } catch (IOException e) {

@@ -1,9 +1,11 @@
 package carousel.service.maglev.internal.plane;
 
 import carousel.api.config.AddressText;
+import carousel.service.maglev.internal.host.Netlink;
+import carousel.service.maglev.internal.host.Netlink.Kind;
+import carousel.service.maglev.internal.host.NetlinkMessage;
 import carousel.service.maglev.internal.plane.HostNetwork.Address;
 import carousel.service.maglev.internal.plane.HostNetwork.Link;
-import carousel.service.maglev.internal.plane.Netlink.Kind;
 import carousel.service.maglev.internal.plane.Routes.Route;
 import java.io.IOException;
 import java.net.Inet4Address;

@@ -1,6 +1,8 @@
 package carousel.service.maglev.internal.plane;
 
-import carousel.service.maglev.internal.plane.Netlink.Kind;
+import carousel.service.maglev.internal.host.Netlink;
+import carousel.service.maglev.internal.host.Netlink.Kind;
+import carousel.service.maglev.internal.host.NetlinkMessage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

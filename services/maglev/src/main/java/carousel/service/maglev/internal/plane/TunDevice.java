@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.plane;
 
+import carousel.service.maglev.internal.host.LibC;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;

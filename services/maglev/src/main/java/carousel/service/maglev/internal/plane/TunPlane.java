@@ -7,6 +7,8 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.SharedFlows;
 import carousel.api.maglev.Verdict;
+import carousel.service.maglev.internal.host.LibC;
+import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.packet.Forwarder;
 import carousel.service.maglev.internal.packet.selection.BackendPath;
 import java.io.IOException;
@@ -102,7 +104,7 @@ public final class TunPlane implements DataPlane, FlowKeeper, AutoCloseable {
     private PlaneStatus repair(ForwardingState state, boolean isNewState, Consumer<String> changes) throws IOException {
         loadNativeCalls();
         String name = state.settings().device();
-        try (Netlink netlink = Netlink.open()) {
+        try (Netlink netlink = Netlink.open(Netlink.Subsystem.ROUTING)) {
             HostNetwork host = HostNetwork.read(netlink);
             TunLoop running = loop;
             if (running == null || running.hasExited() || host.link(name) == null) {
@@ -152,7 +154,7 @@ public final class TunPlane implements DataPlane, FlowKeeper, AutoCloseable {
         paths = Map.of();
         try {
             loadNativeCalls();
-            try (Netlink netlink = Netlink.open()) {
+            try (Netlink netlink = Netlink.open(Netlink.Subsystem.ROUTING)) {
                 new LocalBackends(netlink, HostNetwork.read(netlink), name, change -> {}).release();
             }
         } catch (IOException e) {

@@ -1,4 +1,4 @@
-package carousel.service.maglev.internal.plane;
+package carousel.service.maglev.internal.host;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** The body of a netlink message: a fixed header that begins with the address family, followed by attributes. */
-final class NetlinkMessage {
+public final class NetlinkMessage {
     private static final int MAX_REQUEST_BYTES = 128;
     private static final int ATTRIBUTE_HEADER_BYTES = 4;
     private static final int TYPE_MASK = 0x3fff;
@@ -17,7 +17,7 @@ final class NetlinkMessage {
     private final ByteBuffer body;
 
     /** Starts a request. */
-    NetlinkMessage(Netlink.Kind kind, int family) {
+    public NetlinkMessage(Netlink.Kind kind, int family) {
         this(kind, new byte[MAX_REQUEST_BYTES]);
         body.put(0, (byte) family).limit(kind.headerBytes);
     }
@@ -28,7 +28,7 @@ final class NetlinkMessage {
         body = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
     }
 
-    static int aligned(int bytes) {
+    public static int aligned(int bytes) {
         return (bytes + 3) & ~3;
     }
 
@@ -36,30 +36,30 @@ final class NetlinkMessage {
         return body.duplicate();
     }
 
-    int byteAt(int offset) {
+    public int byteAt(int offset) {
         return body.get(offset) & 0xff;
     }
 
-    int shortAt(int offset) {
+    public int shortAt(int offset) {
         return body.getShort(offset) & 0xffff;
     }
 
-    int intAt(int offset) {
+    public int intAt(int offset) {
         return body.getInt(offset);
     }
 
-    NetlinkMessage setByte(int offset, int value) {
+    public NetlinkMessage setByte(int offset, int value) {
         body.put(offset, (byte) value);
         return this;
     }
 
-    NetlinkMessage setInt(int offset, int value) {
+    public NetlinkMessage setInt(int offset, int value) {
         body.putInt(offset, value);
         return this;
     }
 
     /** Appends an attribute. */
-    NetlinkMessage with(int type, byte[] value) {
+    public NetlinkMessage with(int type, byte[] value) {
         int at = body.limit();
         int length = ATTRIBUTE_HEADER_BYTES + value.length;
         body.limit(at + aligned(length));
@@ -68,27 +68,30 @@ final class NetlinkMessage {
     }
 
     /** Appends an attribute of 32-bit numbers. */
-    NetlinkMessage with(int type, int... values) {
+    public NetlinkMessage with(int type, int... values) {
         byte[] bytes = new byte[values.length * Integer.BYTES];
         ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).asIntBuffer().put(values);
         return with(type, bytes);
     }
 
-    NetlinkMessage with(int type, String text) {
+    public NetlinkMessage with(int type, String text) {
         return with(type, (text + '\0').getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the value of an attribute, or null. */
-    @Nullable
-    ByteBuffer attribute(int type) {
+    public @Nullable ByteBuffer attribute(int type) {
         return attribute(body, kind.headerBytes, type);
     }
 
     /** Returns the value of an attribute in a list that begins at {@code start}, or null. */
-    static @Nullable ByteBuffer attribute(ByteBuffer list, int start, int type) {
+    public static @Nullable ByteBuffer attribute(ByteBuffer list, int start, int type) {
+        ByteBuffer headers = list.duplicate().order(ByteOrder.nativeOrder());
         for (int at = start; at + ATTRIBUTE_HEADER_BYTES <= list.limit(); ) {
-            int length = Math.max(ATTRIBUTE_HEADER_BYTES, list.getShort(at) & 0xffff);
-            if ((list.getShort(at + 2) & TYPE_MASK) == type) {
+            int length = Short.toUnsignedInt(headers.getShort(at));
+            if (length < ATTRIBUTE_HEADER_BYTES || at + length > list.limit()) {
+                break; // The data of another program's netfilter object need not be a list.
+            }
+            if ((headers.getShort(at + 2) & TYPE_MASK) == type) {
                 return list.slice(at + ATTRIBUTE_HEADER_BYTES, length - ATTRIBUTE_HEADER_BYTES)
                         .order(ByteOrder.nativeOrder());
             }
@@ -98,7 +101,7 @@ final class NetlinkMessage {
     }
 
     /** Returns an attribute of 8 or 32 bits, or 0 if it is missing. */
-    int number(int type) {
+    public int number(int type) {
         ByteBuffer value = attribute(type);
         if (value == null) {
             return 0;
@@ -107,7 +110,7 @@ final class NetlinkMessage {
     }
 
     /** Returns a string attribute, or an empty string if it is missing. */
-    String text(int type) {
+    public String text(int type) {
         ByteBuffer value = attribute(type);
         return value == null
                 ? ""
@@ -115,7 +118,7 @@ final class NetlinkMessage {
     }
 
     /** Returns the IP address in the remaining bytes of an attribute, or null if it is missing or holds none. */
-    static @Nullable InetAddress address(@Nullable ByteBuffer value) {
+    public static @Nullable InetAddress address(@Nullable ByteBuffer value) {
         if (value == null) {
             return null;
         }

@@ -1,4 +1,4 @@
-package carousel.service.maglev.internal.plane;
+package carousel.service.maglev.internal.host;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
@@ -11,13 +11,36 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A socket that reads and changes the kernel's network settings; see rtnetlink(7). Not thread-safe. */
-final class Netlink implements AutoCloseable {
-    static final int AF_INET = 2;
-    static final int AF_INET6 = 10;
+/** A socket that reads and changes the kernel's network settings; see netlink(7). Not thread-safe. */
+public final class Netlink implements AutoCloseable {
+    public static final int AF_INET = 2;
+    public static final int AF_INET6 = 10;
 
-    /** The kinds of objects, with the message type that creates one and the length of their fixed header. */
-    enum Kind {
+    // The flags of a request.
+    public static final int ACKNOWLEDGE = 4;
+    public static final int DUMP = 0x300;
+
+    /** The part of the kernel that a socket talks to. */
+    public enum Subsystem {
+        /** Links, addresses, routes, neighbours and rules; see rtnetlink(7). */
+        ROUTING(0),
+        NETFILTER(12);
+
+        private final int protocol;
+
+        Subsystem(int protocol) {
+            this.protocol = protocol;
+        }
+    }
+
+    /** Receives the messages of a response. */
+    public interface ResponseReader {
+        /** Reads the body of one message. The buffer is valid only during the call. */
+        void read(ByteBuffer body) throws IOException;
+    }
+
+    /** The kinds of routing objects, with the message type that creates one and the length of their fixed header. */
+    public enum Kind {
         LINK(16, 16),
         ADDRESS(20, 8),
         ROUTE(24, 12),
@@ -34,10 +57,10 @@ final class Netlink implements AutoCloseable {
     }
 
     /** The kernel has rejected a request. */
-    static final class RejectedException extends IOException {
+    public static final class RejectedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        final int errno;
+        public final int errno;
 
         RejectedException(int errno) {
             super(LibC.strerror(errno));
@@ -45,8 +68,6 @@ final class Netlink implements AutoCloseable {
         }
     }
 
-    private static final int AF_NETLINK = 16;
-    private static final int RAW = 3;
     private static final int CLOSE_ON_EXEC = 0x80000;
     private static final int NETLINK_LEVEL = 270;
     private static final int STRICT_CHECK = 12;
@@ -60,10 +81,8 @@ final class Netlink implements AutoCloseable {
     private static final int ERROR = 2;
     private static final int DONE = 3;
     private static final int REQUEST = 1;
-    private static final int ACKNOWLEDGE = 4;
     private static final int INTERRUPTED = 0x10;
     private static final int REPLACE = 0x100;
-    private static final int DUMP = 0x300;
     private static final int CREATE = 0x400;
 
     private static final int BUFFER_BYTES = 64 << 10;
@@ -80,23 +99,26 @@ final class Netlink implements AutoCloseable {
         this.descriptor = descriptor;
     }
 
-    static Netlink open() throws IOException {
-        int descriptor = LibC.socket(AF_NETLINK, RAW | CLOSE_ON_EXEC, 0);
+    public static Netlink open(Subsystem subsystem) throws IOException {
+        NativeSocket.loadLibC();
+        int descriptor = LibC.socket(NativeSocket.NETLINK, NativeSocket.RAW | CLOSE_ON_EXEC, subsystem.protocol);
         if (descriptor < 0) {
             throw new IOException("Cannot open a netlink socket (" + LibC.strerror(Native.getLastError())
                     + "). Allow the node the address family AF_NETLINK.");
         }
-        // This makes the kernel filter dumps. Linux before 4.20 does not, so callers filter as well.
-        LibC.setsockopt(descriptor, NETLINK_LEVEL, STRICT_CHECK, new int[] {1}, Integer.BYTES);
+        if (subsystem == Subsystem.ROUTING) {
+            // This makes the kernel filter dumps. Linux before 4.20 does not, so callers filter as well.
+            LibC.setsockopt(descriptor, NETLINK_LEVEL, STRICT_CHECK, new int[] {1}, Integer.BYTES);
+        }
         return new Netlink(descriptor);
     }
 
-    static int family(InetAddress address) {
+    public static int family(InetAddress address) {
         return address instanceof Inet6Address ? AF_INET6 : AF_INET;
     }
 
     /** Returns all objects of the message's kind and family. */
-    List<NetlinkMessage> dump(NetlinkMessage filter) throws IOException {
+    public List<NetlinkMessage> dump(NetlinkMessage filter) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 List<NetlinkMessage> found = exchange(filter, GET, DUMP);
@@ -113,7 +135,7 @@ final class Netlink implements AutoCloseable {
     }
 
     /** Returns the one object that matches a query. */
-    NetlinkMessage get(NetlinkMessage query) throws IOException {
+    public NetlinkMessage get(NetlinkMessage query) throws IOException {
         // Each pass queries every backend's route, and an acknowledgement would cost another system call for each.
         List<NetlinkMessage> found = exchange(query, GET, 0);
         if (found.isEmpty()) {
@@ -123,34 +145,47 @@ final class Netlink implements AutoCloseable {
     }
 
     /** Creates an object. A rule is added after all others of its priority, even if an equal one exists. */
-    void add(NetlinkMessage object) throws IOException {
+    public void add(NetlinkMessage object) throws IOException {
         exchange(object, 0, ACKNOWLEDGE | CREATE);
     }
 
-    void replace(NetlinkMessage object) throws IOException {
+    public void replace(NetlinkMessage object) throws IOException {
         exchange(object, 0, ACKNOWLEDGE | CREATE | REPLACE);
     }
 
-    void change(NetlinkMessage object) throws IOException {
+    public void change(NetlinkMessage object) throws IOException {
         exchange(object, 0, ACKNOWLEDGE);
     }
 
     /** Deletes the first object that has all the given properties. */
-    void delete(NetlinkMessage object) throws IOException {
+    public void delete(NetlinkMessage object) throws IOException {
         exchange(object, DELETE, ACKNOWLEDGE);
     }
 
-    /** Sends a request and reads to the end of the response. The kernel has it ready when the request is sent. */
     private List<NetlinkMessage> exchange(NetlinkMessage request, int operation, int flags) throws IOException {
-        ByteBuffer body = request.bytes();
+        List<NetlinkMessage> found = new ArrayList<>();
+        exchange(request.kind.newType + operation, flags, request.bytes(), body -> {
+            byte[] object = new byte[body.remaining()];
+            body.get(object);
+            found.add(new NetlinkMessage(request.kind, object));
+        });
+        return found;
+    }
+
+    /**
+     * Sends a request and reads to the end of the response. The kernel has it ready when the request is sent.
+     *
+     * @param reader must not use this socket
+     * @throws RejectedException if the kernel responds with an error
+     */
+    public void exchange(int requestType, int flags, ByteBuffer body, ResponseReader reader) throws IOException {
         int length = HEADER_BYTES + body.remaining();
-        bytes.clear().putInt(length).putShort((short) (request.kind.newType + operation));
+        bytes.clear().putInt(length).putShort((short) requestType);
         bytes.putShort((short) (REQUEST | flags)).putLong(0).put(body);
         if (LibC.write(descriptor, Pointer.nativeValue(buffer), length) < 0) {
             throw new RejectedException(Native.getLastError());
         }
         wasInterrupted = false;
-        List<NetlinkMessage> found = new ArrayList<>();
         while (true) {
             int end = receive();
             for (int at = 0; at < end; at += NetlinkMessage.aligned(bytes.getInt(at))) {
@@ -161,14 +196,12 @@ final class Netlink implements AutoCloseable {
                     if (errno > 0) {
                         throw new RejectedException(errno);
                     }
-                    return found;
+                    return;
                 }
-                byte[] object = new byte[bytes.getInt(at) - HEADER_BYTES];
-                bytes.get(at + HEADER_BYTES, object);
-                found.add(new NetlinkMessage(request.kind, object));
+                reader.read(bytes.slice(at + HEADER_BYTES, bytes.getInt(at) - HEADER_BYTES));
             }
             if ((flags & (ACKNOWLEDGE | DUMP)) == 0) {
-                return found;
+                return;
             }
         }
     }
