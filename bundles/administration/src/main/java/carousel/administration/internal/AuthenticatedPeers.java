@@ -10,6 +10,7 @@ import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.PendingRequests;
 import carousel.api.cpg.SendQueue;
+import carousel.text.log.Futures;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -21,9 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -132,9 +130,8 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
             requests.expect(number, receivers);
         }
         try (pending) {
-            pending.result().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            // receivers that have not replied are reported as failed below
+            // Receivers that have not replied are reported as failed below.
+            var unused = Futures.tryAwait(pending.result(), timeout);
         }
         SortedMap<GroupMember, Reply> replies = new TreeMap<>(pending.responses());
         Reply timedOut = Reply.failed("no reply within " + timeout.toSeconds() + " s");

@@ -3,14 +3,13 @@ package carousel.administration.internal;
 import carousel.api.cpg.GroupMember;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
+import carousel.text.log.Futures;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** The names of all configured nodes by id, and the ids of the current ring members. */
@@ -18,12 +17,10 @@ record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
     private static final int TIMEOUT_SECONDS = 10;
 
     static NodeNames of(Node node) throws AdministrationException, InterruptedException {
-        try {
-            NodeStatus status = node.status().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            return new NodeNames(status.nodeNames(), status.ring().members());
-        } catch (ExecutionException | TimeoutException e) {
-            throw new AdministrationException("The node did not report its status within " + TIMEOUT_SECONDS + " s.");
-        }
+        NodeStatus status = Futures.<NodeStatus>tryAwait(node.status(), Duration.ofSeconds(TIMEOUT_SECONDS))
+                .orElseThrow(() -> new AdministrationException(
+                        "The node did not report its status within " + TIMEOUT_SECONDS + " s."));
+        return new NodeNames(status.nodeNames(), status.ring().members());
     }
 
     String name(int nodeId) {

@@ -2,14 +2,11 @@ package carousel.cluster.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.Node;
+import carousel.text.log.Futures;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -49,17 +46,12 @@ record NodeServices(BundleContext context) {
     }
 
     static <T> T await(CompletableFuture<T> result) throws ClusterException {
-        try {
-            return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw new ClusterException(
-                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
-        } catch (TimeoutException e) {
-            throw new ClusterException("The node did not respond within " + TIMEOUT_SECONDS + " s.");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException("The operation was interrupted.");
-        }
+        return Futures.await(
+                result,
+                Duration.ofSeconds(TIMEOUT_SECONDS),
+                cause -> new ClusterException(String.valueOf(cause.getMessage())),
+                () -> new ClusterException("The node did not respond within " + TIMEOUT_SECONDS + " s."),
+                interrupt -> new ClusterException("The operation was interrupted."));
     }
 
     /** Polls a condition. Returns false after the timeout or an interrupt. */

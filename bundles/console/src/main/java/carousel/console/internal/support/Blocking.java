@@ -1,12 +1,10 @@
 package carousel.console.internal.support;
 
 import carousel.api.process.DaemonThreads;
-import java.util.Objects;
-import java.util.concurrent.ExecutionException;
+import carousel.text.log.Futures;
+import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Blocking calls and threads for the console. Console threads wait for the node; the node never waits for them. */
 public final class Blocking {
@@ -20,17 +18,13 @@ public final class Blocking {
     }
 
     public static <T> T result(Future<T> future, long timeoutSeconds, String responder) {
-        try {
-            return future.get(timeoutSeconds, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw new ConsoleException(ConsoleException.messageOf(Objects.requireNonNullElse(e.getCause(), e)));
-        } catch (TimeoutException e) {
-            throw new ConsoleException(
-                    responder + " did not respond within " + timeoutSeconds + " s. The request may still take effect.");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ConsoleException("Interrupted.");
-        }
+        return Futures.await(
+                future,
+                Duration.ofSeconds(timeoutSeconds),
+                cause -> new ConsoleException(ConsoleException.messageOf(cause)),
+                () -> new ConsoleException(responder + " did not respond within " + timeoutSeconds
+                        + " s. The request may still take effect."),
+                interrupt -> new ConsoleException("Interrupted."));
     }
 
     public static ThreadFactory threads(String name) {

@@ -2,8 +2,8 @@ package carousel.shell.internal.command;
 
 import carousel.api.os.FileErrors;
 import carousel.text.command.CommandFailure;
+import carousel.text.log.Futures;
 import java.nio.file.FileSystemException;
-import java.util.concurrent.ExecutionException;
 
 /** Converts failures to error messages. */
 public final class Messages {
@@ -11,10 +11,7 @@ public final class Messages {
 
     /** Returns the failure's message, or a message with its class name if it has none. */
     public static String of(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof ExecutionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Futures.cause(failure);
         if (cause instanceof FileSystemException file && file.getReason() == null) {
             return file.getFile() + ": " + FileErrors.reason(file);
         }

@@ -4,11 +4,10 @@ import carousel.api.CorosyncException;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.text.command.CommandFailure;
+import carousel.text.log.Futures;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,26 +55,20 @@ public final class Responses {
             String timeoutMessage,
             Function<CorosyncException, String> rejectionMessage)
             throws CommandFailure, InterruptedException {
-        try {
-            return future.get(timeoutSeconds, TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
-            throw new CommandFailure(timeoutMessage);
-        } catch (ExecutionException e) {
-            throw new CommandFailure(
-                    e.getCause() instanceof CorosyncException rejected
-                            ? rejectionMessage.apply(rejected)
-                            : Messages.of(e));
-        }
+        return Futures.await(
+                future,
+                Duration.ofSeconds(timeoutSeconds),
+                cause -> new CommandFailure(
+                        cause instanceof CorosyncException rejected
+                                ? rejectionMessage.apply(rejected)
+                                : Messages.of(cause)),
+                () -> new CommandFailure(timeoutMessage));
     }
 
     /** Waits for data that a command can do without. Returns nothing on a failure or timeout. */
     public static <T> Optional<T> optional(CompletableFuture<T> future, int timeoutSeconds)
             throws InterruptedException {
-        try {
-            return Optional.of(future.get(timeoutSeconds, TimeUnit.SECONDS));
-        } catch (ExecutionException | TimeoutException e) {
-            return Optional.empty();
-        }
+        return Futures.tryAwait(future, Duration.ofSeconds(timeoutSeconds));
     }
 
     /** Returns Corosync's name for the reason of a rejection, such as {@code CS_ERR_ACCESS}. */
