@@ -1,7 +1,9 @@
 package carousel.cluster.internal;
 
-import java.util.Comparator;
+import carousel.text.quorum.QuorumPrediction;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -9,31 +11,25 @@ import java.util.Optional;
  * time.
  *
  * @param needed the votes required for quorum, or 0 without votequorum
- * @param spareNodes how many more nodes can fail without a loss of quorum, whichever they are
+ * @param spareNodes how many more nodes can fail without a loss of quorum, whichever they are; 0 without votequorum
  */
 record Votes(long expected, long needed, long present, int spareNodes) {
     static Votes of(ConfigText text, Host.Ring ring) {
         List<ListedNode> nodes = ListedNode.all(text);
         long device = hasDevice(text) ? ConfigText.number(text.value("quorum.device", "votes"), nodes.size() - 1L) : 0;
-        List<Long> running = nodes.stream()
-                .filter(node -> node.votes() > 0 && ring.members().contains(node.id()))
-                .map(ListedNode::votes)
-                .sorted(Comparator.reverseOrder())
-                .toList();
-        long runningVotes = running.stream().mapToLong(Long::longValue).sum();
-        long listed = nodes.stream().mapToLong(ListedNode::votes).sum() + device;
-        long expected =
-                Math.max(runningVotes + device, ConfigText.number(text.value("quorum", "expected_votes"), listed));
-        long needed = isTwoNode(text) ? 1 : expected / 2 + 1;
-        if (!text.value("quorum", "provider").orElse("").equals("corosync_votequorum")) {
-            needed = 0;
-        }
-        long present = runningVotes + (ring.hasDeviceVote() ? device : 0);
-        int spare = 0;
-        for (long left = present; spare < running.size() - 1 && left - running.get(spare) >= needed; spare++) {
-            left -= running.get(spare);
-        }
-        return new Votes(expected, needed, present, spare);
+        Map<Integer, Long> nodeVotes = new HashMap<>();
+        nodes.forEach(node -> nodeVotes.put(node.id(), node.votes()));
+        long expectedVotes = ConfigText.number(text.value("quorum", "expected_votes"), -1);
+        QuorumPrediction.Rules rules = new QuorumPrediction.Rules(
+                nodeVotes,
+                expectedVotes < 0 ? null : expectedVotes,
+                device,
+                isTwoNode(text),
+                ConfigText.number(text.value("quorum", "auto_tie_breaker"), 0) != 0);
+        QuorumPrediction quorum = QuorumPrediction.of(rules, ring.members(), ring.hasDeviceVote());
+        return text.value("quorum", "provider").orElse("").equals("corosync_votequorum")
+                ? new Votes(quorum.expected(), quorum.needed(), quorum.present(), quorum.spareNodes())
+                : new Votes(quorum.expected(), 0, quorum.present(), 0);
     }
 
     static long votingNodes(ConfigText text) {

@@ -8,6 +8,7 @@ import carousel.api.quorum.VotequorumInfo;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
+import carousel.text.quorum.QuorumPrediction;
 import com.google.gson.annotations.SerializedName;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.concurrent.Future;
  *
  * @param members the votes by node id
  * @param device the votes that a quorum device casts
+ * @param twoNode whether {@code two_node} is in effect
  * @param tieBreaker the node whose half wins an even split; 0 for none
  * @param downscale whether a node that leaves cleanly may lower the expected votes
  */
@@ -31,6 +33,7 @@ public record Votes(
         long device,
         long needed,
         long expected,
+        boolean twoNode,
         int tieBreaker,
         boolean downscale) {
     /** How quorum is decided. */
@@ -62,7 +65,7 @@ public record Votes(
     }
 
     static Votes withoutVotes(Basis basis, boolean quorate) {
-        return new Votes(basis, quorate, Map.of(), 0, 0, 0, 0, false);
+        return new Votes(basis, quorate, Map.of(), 0, 0, 0, false, 0, false);
     }
 
     private static Votes counted(Votequorum votequorum, QuorumConfiguration rules) {
@@ -82,6 +85,7 @@ public record Votes(
                 info.node().device().castsVote() ? info.deviceVotes() : 0,
                 info.quorum(),
                 info.highestExpected(),
+                info.flags().contains(VotequorumInfo.Flag.TWO_NODE),
                 breaksTies ? tieBreakerAmong(members, rules.tieBreakerNode()) : 0,
                 rules.allowDownscale());
     }
@@ -96,7 +100,11 @@ public record Votes(
     }
 
     long present() {
-        return device + members.values().stream().mapToLong(Long::longValue).sum();
+        return prediction().present();
+    }
+
+    private QuorumPrediction prediction() {
+        return new QuorumPrediction(members, device, expected, needed, twoNode, tieBreaker);
     }
 
     public Outcome unchanged() {
@@ -109,21 +117,21 @@ public record Votes(
         if (basis != Basis.VOTES) {
             return withoutCount();
         }
-        long left = present() - members.getOrDefault(nodeId, 0L);
-        String tally = tally(left, needed);
+        QuorumPrediction left = prediction().without(nodeId);
+        String tally = tally(left.present(), left.needed());
         if (members.keySet().equals(Set.of(nodeId))) {
             return new Outcome(true, "No node would be left.");
         }
         if (!quorate) {
             return new Outcome(true, "Still no quorum: " + tally + ".");
         }
-        if (left >= needed) {
+        if (left.hasEnoughVotes()) {
             return new Outcome(
                     false,
-                    "Quorum would hold" + (left - device < needed ? " while the quorum device votes" : "") + ": "
+                    "Quorum would hold" + (left.present() - device < left.needed() ? " while the quorum device votes" : "") + ": "
                             + tally + ".");
         }
-        if (tieBreaker != 0 && tieBreaker != nodeId && left == expected / 2) {
+        if (left.isQuorate()) {
             return new Outcome(
                     false,
                     "Quorum would hold, because the remaining half includes the tie breaker, node " + tieBreaker + ": "
@@ -140,21 +148,20 @@ public record Votes(
         if (basis != Basis.VOTES) {
             return withoutCount();
         }
-        long here = members.keySet().stream()
-                .mapToLong(id -> next.nodeVotes().getOrDefault(id, 0L))
-                .sum();
+        QuorumPrediction after = QuorumPrediction.of(
+                new QuorumPrediction.Rules(next.nodeVotes(), null, 0, next.twoNode(), next.autoTieBreaker()),
+                members.keySet(),
+                false);
         if (next.device() != null || next.expectedVotes() != null || next.expectedVotesTracking() || downscale) {
             return new Outcome(
                     true,
                     "Quorum may change. The new file has different votes or rules, and the required votes cannot be"
-                            + " derived from its nodelist. The current members' votes would total " + here + ".");
+                            + " derived from its nodelist. The current members' votes would total " + after.present() + ".");
         }
-        long all = next.nodeVotes().values().stream().mapToLong(Long::longValue).sum();
-        long majority = next.twoNode() && next.nodeVotes().size() <= 2 ? 1 : all / 2 + 1;
         return new Outcome(
-                here < majority,
-                "With the new file, quorum would " + (here < majority ? "be lost: " : "hold: ") + tally(here, majority)
-                        + ".");
+                !after.isQuorate(),
+                "With the new file, quorum would " + (after.isQuorate() ? "hold: " : "be lost: ")
+                        + tally(after.present(), after.needed()) + ".");
     }
 
     private Outcome withoutCount() {

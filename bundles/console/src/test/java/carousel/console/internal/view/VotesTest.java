@@ -13,7 +13,7 @@ class VotesTest {
     private static final Map<Integer, Long> TWO = Map.of(1, 1L, 2, 1L);
 
     private static Votes quorate(Map<Integer, Long> members, long device, long needed, long expected, int tieBreaker) {
-        return new Votes(Votes.Basis.VOTES, true, members, device, needed, expected, tieBreaker, false);
+        return new Votes(Votes.Basis.VOTES, true, members, device, needed, expected, false, tieBreaker, false);
     }
 
     @Test
@@ -38,6 +38,12 @@ class VotesTest {
         assertEquals(
                 new Outcome(true, "No node would be left."),
                 quorate(Map.of(1, 1L), 2, 2, 3, 0).without(1));
+    }
+
+    @Test
+    void twoNodeAppliesAgainWhenOneOfThreeMembersLeaves() {
+        Votes votes = new Votes(Votes.Basis.VOTES, true, Map.of(1, 1L, 2, 1L, 3, 0L), 0, 2, 2, true, 0, false);
+        assertEquals(new Outcome(false, "Quorum would hold: 1 vote, 1 needed."), votes.without(1));
     }
 
     @Test
