@@ -63,10 +63,10 @@ public final class ClusterCommand {
     private void change(CommandLine line, Path directory, Consumer<String> output)
             throws ClusterException, CommandFailure {
         ManagedNode node = component.node();
-        NodeState.Local local = node.participant().state().local();
+        MemberState.Local local = node.participant().state().local();
         List<String> operands = line.operands();
         ChangeOptions options = new ChangeOptions(line.has("--dry-run"), line.has("--force"), line.has("--overwrite"));
-        Coordinator.Edit edit = switch (line.subcommand()) {
+        ChangeCoordinator.Edit edit = switch (line.subcommand()) {
             case "remove" -> base -> Edits.remove(base, operands, local.nodeId());
             case "add-link" -> base -> Edits.addLink(base, operands);
             case "remove-link" -> {

@@ -55,7 +55,7 @@ public final class ClusterComponent implements QuorumListener {
                 Path.of(Objects.requireNonNullElse(context.getProperty("carousel.conf"), "corosync.conf"))
                         .toAbsolutePath());
         try {
-            NodeState state = store.load();
+            MemberState state = store.load();
             if (state != null) {
                 ManagedNode started = start(state);
                 if (started.participant().isVoter()) {
@@ -68,8 +68,8 @@ public final class ClusterComponent implements QuorumListener {
         }
     }
 
-    private ManagedNode start(NodeState state) throws ClusterException {
-        ManagedNode started = new ManagedNode(store, state, new RunningHost(services, store));
+    private ManagedNode start(MemberState state) throws ClusterException {
+        ManagedNode started = new ManagedNode(store, state, new OsgiNodeRuntime(services, store));
         node = started;
         map.set(MANAGED_KEY, CmapValue.unsigned8(1));
         started.start();
@@ -138,16 +138,16 @@ public final class ClusterComponent implements QuorumListener {
         }
         NodeIdentity identity = NodeIdentity.generate();
         Revision revision =
-                Revision.first(text, key, new Member(nodeId, identity.fingerprint(), Member.Role.VOTER), port);
+                Revision.first(text, key, new ClusterMember(nodeId, identity.fingerprint(), ClusterMember.Role.VOTER), port);
         if (token != null) {
             try (JoinClient client = new JoinClient(address, port, token, identity)) {
                 revision = client.request(
-                                JoinRequest.Kind.ADOPT, revision.name(nodeId), List.of(), Edits.filesDigest(text, key))
+                                AdmissionRequest.Kind.ADOPT, revision.name(nodeId), List.of(), Edits.filesDigest(text, key))
                         .granted();
             }
         }
         store.disk().delete(store.tokenFile());
         start(store.save(
-                NodeState.initial(new NodeState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision)));
+                MemberState.initial(new MemberState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision)));
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param problems the local node's problems, apart from those in its reply
  */
-record ClusterStatus(Replies replies, int localId, Host.Ring ring, int validTokens, List<String> problems) {
+record ClusterStatus(MemberReplies replies, int localId, NodeRuntime.Ring ring, int validTokens, List<String> problems) {
     private static final String CURRENT = "current";
 
     /**
@@ -27,7 +27,7 @@ record ClusterStatus(Replies replies, int localId, Host.Ring ring, int validToke
 
     private String state(int nodeId) {
         Revision revision = replies.revision();
-        Reply reply = replies.byNode().get(nodeId);
+        MemberReply reply = replies.byNode().get(nodeId);
         if (reply == null) {
             return "unmanaged";
         } else if (!revision.voterIds().contains(nodeId)) {
@@ -44,15 +44,15 @@ record ClusterStatus(Replies replies, int localId, Host.Ring ring, int validToke
 
     private Optional<Long> version(int nodeId) {
         return Optional.ofNullable(replies.byNode().get(nodeId))
-                .filter(Reply::isOk)
+                .filter(MemberReply::isOk)
                 .map(reply -> reply.progress().version());
     }
 
     private List<String> messages() {
         List<String> messages =
                 new ArrayList<>(replies.messages(replies.byNode().keySet()));
-        for (Member member : replies.revision().members()) {
-            if (member.role() == Member.Role.JOINING) {
+        for (ClusterMember member : replies.revision().members()) {
+            if (member.role() == ClusterMember.Role.JOINING) {
                 messages.add(replies.revision().name(member.id())
                         + ": It gets its vote when it is in the ring. Start it and open the links' ports "
                         + "(UDP 5405), or remove it.");
@@ -82,8 +82,8 @@ record ClusterStatus(Replies replies, int localId, Host.Ring ring, int validToke
         if (validTokens > 0) {
             lines.add("Valid join tokens on this node: " + validTokens);
         }
-        lines.add("Quorum: " + Votes.of(text, ring).describe() + ".");
-        Votes.advice(text).ifPresent(lines::add);
+        lines.add("Quorum: " + ConfiguredVotes.of(text, ring).describe() + ".");
+        ConfiguredVotes.advice(text).ifPresent(lines::add);
         return String.join("\n", lines);
     }
 
@@ -102,7 +102,7 @@ record ClusterStatus(Replies replies, int localId, Host.Ring ring, int validToke
                     .map(version -> entry.with("config_version", version))
                     .orElse(entry));
         }
-        Votes votes = Votes.of(text, ring);
+        ConfiguredVotes votes = ConfiguredVotes.of(text, ring);
         return new JsonObject()
                 .with("managed", true)
                 .with("cluster", text.clusterName())

@@ -23,12 +23,12 @@ final class Edits {
         for (ListedNode node : nodes) {
             boolean isUnfinished = !ring.contains(node.id())
                     && base.member(node.id())
-                            .filter(member -> member.role() == Member.Role.JOINING)
+                            .filter(member -> member.role() == ClusterMember.Role.JOINING)
                             .isPresent();
             if (isUnfinished
                     && node.name().equals(name)
                     && List.copyOf(node.addresses().values()).equals(addresses)) {
-                return base.with(new Member(node.id(), fingerprint, Member.Role.JOINING));
+                return base.with(new ClusterMember(node.id(), fingerprint, ClusterMember.Role.JOINING));
             }
             if (node.name().equalsIgnoreCase(name)) {
                 throw new ClusterException("The cluster already has a node named " + node.name()
@@ -50,7 +50,7 @@ final class Edits {
         }
         content.add("quorum_votes: 0");
         return base.with(base.text().withSibling(last.section(), content))
-                .with(new Member(id, fingerprint, Member.Role.JOINING));
+                .with(new ClusterMember(id, fingerprint, ClusterMember.Role.JOINING));
     }
 
     private static String unused(ConfigText text, String address) throws ClusterException {
@@ -89,11 +89,11 @@ final class Edits {
         if (base.voterIds().equals(List.of(id))) {
             throw new ClusterException("Node " + name + " is already managed.");
         }
-        Member.Role role = base.member(id)
+        ClusterMember.Role role = base.member(id)
                 .filter(member -> !member.isVoter())
-                .map(Member::role)
-                .orElse(Member.Role.ADOPTING);
-        return base.with(new Member(id, fingerprint, role));
+                .map(ClusterMember::role)
+                .orElse(ClusterMember.Role.ADOPTING);
+        return base.with(new ClusterMember(id, fingerprint, role));
     }
 
     /** Returns a hash that is equal on nodes with the same settings and key. */
@@ -104,9 +104,9 @@ final class Edits {
 
     /** Gives a new member its vote. */
     static Revision promote(Revision base, int nodeId) {
-        Member member = base.member(nodeId).orElseThrow();
-        Revision next = base.with(new Member(nodeId, member.fingerprint(), Member.Role.VOTER));
-        if (member.role() != Member.Role.JOINING || base.node(nodeId).votes() != 0) {
+        ClusterMember member = base.member(nodeId).orElseThrow();
+        Revision next = base.with(new ClusterMember(nodeId, member.fingerprint(), ClusterMember.Role.VOTER));
+        if (member.role() != ClusterMember.Role.JOINING || base.node(nodeId).votes() != 0) {
             return next;
         }
         return next.with(adjustQuorum(
@@ -134,7 +134,7 @@ final class Edits {
         ConfigText next = expected == 0
                 ? text
                 : text.with("quorum", "expected_votes", Long.toString(Math.max(1, expected + addedVotes)));
-        return Votes.votingNodes(next) == 2 ? next : next.without("quorum", "two_node");
+        return ConfiguredVotes.votingNodes(next) == 2 ? next : next.without("quorum", "two_node");
     }
 
     /** Adds a link with the lowest free number. Each assignment has the form {@code NODE=ADDRESS}. */
@@ -222,7 +222,7 @@ final class Edits {
                             + ". Start from the current corosync.conf, and use \"carousel cluster join\" or "
                             + "\"remove\" to change the nodes.");
         }
-        if (Votes.isTwoNode(text) && Votes.votingNodes(text) > 2) {
+        if (ConfiguredVotes.isTwoNode(text) && ConfiguredVotes.votingNodes(text) > 2) {
             throw new ClusterException("The file sets quorum.two_node for more than two nodes, so both sides of a "
                     + "partition would be quorate. Remove that key.");
         }

@@ -12,14 +12,14 @@ final class JoinClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final JoinToken token;
-    private final Connection connection;
+    private final TlsConnection connection;
 
     /** @param port the members' port; the join listener uses the next one */
     JoinClient(String address, int port, JoinToken token, NodeIdentity identity) throws ClusterException {
         this.token = token;
         try {
-            connection = Connection.open(ListedNode.checkAddress(address), port + 1, identity, token.fingerprint());
-        } catch (Connection.WrongPeerException e) {
+            connection = TlsConnection.open(ListedNode.checkAddress(address), port + 1, identity, token.fingerprint());
+        } catch (TlsConnection.WrongPeerException e) {
             throw new ClusterException("The node at " + address
                     + " did not issue this token, so the token was not sent. Check the address and the token.");
         } catch (UnknownHostException e) {
@@ -27,7 +27,7 @@ final class JoinClient implements AutoCloseable {
                     "Cannot resolve \"" + address + "\". Give an address or host name without a port.");
         } catch (IOException e) {
             throw new ClusterException(
-                    "Cannot connect to TCP port " + (port + 1) + " of " + address + ": " + Connection.reason(e)
+                    "Cannot connect to TCP port " + (port + 1) + " of " + address + ": " + TlsConnection.reason(e)
                             + ".\nThe port is open only while a token is valid, so the token may have expired "
                             + "or been used.\n"
                             + Tokens.NEW_TOKEN_HINT
@@ -40,15 +40,15 @@ final class JoinClient implements AutoCloseable {
         return AddressText.of(connection.localAddress());
     }
 
-    JoinReply request(JoinRequest.Kind kind, String name, List<String> addresses, String filesDigest)
+    AdmissionReply request(AdmissionRequest.Kind kind, String name, List<String> addresses, String filesDigest)
             throws ClusterException {
         try {
             return connection.exchange(
-                    new JoinRequest(kind, token.secret(), name, String.join(",", addresses), filesDigest),
-                    JoinReply::read,
+                    new AdmissionRequest(kind, token.secret(), name, String.join(",", addresses), filesDigest),
+                    AdmissionReply::read,
                     TIMEOUT);
         } catch (IOException e) {
-            throw new ClusterException("The connection to the member failed: " + Connection.reason(e)
+            throw new ClusterException("The connection to the member failed: " + TlsConnection.reason(e)
                     + ". Quorum is not affected. Repeat the command with a new token.");
         }
     }

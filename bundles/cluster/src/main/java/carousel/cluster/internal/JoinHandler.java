@@ -9,30 +9,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves the join listener: checks the token and adds the peer to the cluster. */
-record JoinHandler(ManagedNode node, NodeStore store, Host host) implements TlsListener.Handler {
+record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implements TlsListener.Handler {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
 
     @Override
-    public void serve(Connection connection, Runnable authenticated) throws IOException {
+    public void serve(TlsConnection connection, Runnable authenticated) throws IOException {
         try {
-            JoinRequest request = connection.receive(JoinRequest::read, JoinRequest.MAX_BYTES);
+            AdmissionRequest request = connection.receive(AdmissionRequest::read, AdmissionRequest.MAX_BYTES);
             node.tokens().check(request.secret());
             authenticated.run();
             boolean isPrivate =
                     !Files.getPosixFilePermissions(store.configuration()).contains(PosixFilePermission.OTHERS_READ);
-            if (request.kind() == JoinRequest.Kind.PREVIEW) {
+            if (request.kind() == AdmissionRequest.Kind.PREVIEW) {
                 Revision preview = edit(node.participant().committed(), request, connection.fingerprint());
-                connection.send(new JoinReply(preview.withKey(Bytes.EMPTY), isPrivate, ""));
-                request = connection.receive(JoinRequest::read, JoinRequest.MAX_BYTES);
+                connection.send(new AdmissionReply(preview.withKey(Bytes.EMPTY), isPrivate, ""));
+                request = connection.receive(AdmissionRequest::read, AdmissionRequest.MAX_BYTES);
             }
-            connection.send(new JoinReply(admit(request, connection.fingerprint()), isPrivate, ""));
+            connection.send(new AdmissionReply(admit(request, connection.fingerprint()), isPrivate, ""));
         } catch (ClusterException e) {
-            connection.send(new JoinReply(null, false, e.reason()));
+            connection.send(new AdmissionReply(null, false, e.reason()));
             throw new IOException(e.reason(), e); // The listener logs a rejected token, with a rate limit.
         }
     }
 
-    private Revision admit(JoinRequest request, String fingerprint) throws ClusterException {
+    private Revision admit(AdmissionRequest request, String fingerprint) throws ClusterException {
         node.tokens().use(request.secret());
         try {
             Revision revision = node.change(base -> edit(base, request, fingerprint), ChangeOptions.NONE, line -> {});
@@ -49,11 +49,11 @@ record JoinHandler(ManagedNode node, NodeStore store, Host host) implements TlsL
         }
     }
 
-    private Revision edit(Revision base, JoinRequest request, String fingerprint) throws ClusterException {
+    private Revision edit(Revision base, AdmissionRequest request, String fingerprint) throws ClusterException {
         if (base.trusts(fingerprint)) {
             throw new ClusterException("This node is already a member.");
         }
-        return request.kind() == JoinRequest.Kind.ADOPT
+        return request.kind() == AdmissionRequest.Kind.ADOPT
                 ? Edits.adopt(base, request.name(), request.filesDigest(), fingerprint)
                 : Edits.join(
                         base,

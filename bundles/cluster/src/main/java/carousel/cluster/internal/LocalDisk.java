@@ -14,16 +14,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The real file system. */
-final class LocalDisk implements Disk {
+final class LocalDisk implements MemberDisk {
     @Override
     public @Nullable Bytes read(Path file) throws ClusterException {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw new ClusterException("Cannot read " + file + ": it is not a regular file.");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] content = in.readNBytes(Codec.MAX_BYTES + 1);
-            if (content.length > Codec.MAX_BYTES) {
-                throw new ClusterException("Cannot read " + file + ": it has more than " + Codec.MAX_BYTES + " bytes.");
+            byte[] content = in.readNBytes(ClusterCodec.MAX_BYTES + 1);
+            if (content.length > ClusterCodec.MAX_BYTES) {
+                throw new ClusterException("Cannot read " + file + ": it has more than " + ClusterCodec.MAX_BYTES + " bytes.");
             }
             return new Bytes(content);
         } catch (NoSuchFileException e) {

@@ -34,11 +34,11 @@ final class ManagedNode implements AutoCloseable {
     private static final long LOCK_TIMEOUT_SECONDS = 60;
     private static final long STATUS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Host host;
+    private final NodeRuntime host;
     private final NodeIdentity identity;
-    private final Participant participant;
+    private final ChangeParticipant participant;
     private final TlsNetwork network;
-    private final Coordinator coordinator;
+    private final ChangeCoordinator coordinator;
     private final Tokens tokens;
     private final TlsListener memberListener;
     private final TlsListener joinListener;
@@ -54,17 +54,17 @@ final class ManagedNode implements AutoCloseable {
     private volatile String recoveryProblem = "";
     private volatile List<String> listenerProblems = List.of();
 
-    ManagedNode(NodeStore store, NodeState state, Host host) throws ClusterException {
+    ManagedNode(NodeStore store, MemberState state, NodeRuntime host) throws ClusterException {
         this.host = host;
         try {
             identity = NodeIdentity.decode(state.local().identity().array());
         } catch (GeneralSecurityException e) {
             throw new ClusterException("Cannot use the TLS key in " + store.stateFile() + ": " + e.getMessage());
         }
-        participant = new Participant(store, state, host);
+        participant = new ChangeParticipant(store, state, host);
         String fingerprint = identity.fingerprint();
         network = new TlsNetwork(identity, request -> handle(fingerprint, request));
-        coordinator = new Coordinator(participant, network, host, new SecureRandom());
+        coordinator = new ChangeCoordinator(participant, network, host, new SecureRandom());
         tokens = new Tokens(store, System::currentTimeMillis);
         memberListener = new TlsListener(identity, TlsListener.Limits.MEMBERS, this::serveMember);
         joinListener = new TlsListener(identity, TlsListener.Limits.JOIN, new JoinHandler(this, store, host));
@@ -77,7 +77,7 @@ final class ManagedNode implements AutoCloseable {
         } catch (ClusterException e) {
             LOG.warn("{}", e.reason());
         }
-        handle(identity.fingerprint(), Request.of(Request.Kind.COMMIT, participant.committed()));
+        handle(identity.fingerprint(), MemberRequest.of(MemberRequest.Kind.COMMIT, participant.committed()));
         recovery.within(0);
     }
 
@@ -88,7 +88,7 @@ final class ManagedNode implements AutoCloseable {
         }
     }
 
-    Participant participant() {
+    ChangeParticipant participant() {
         return participant;
     }
 
@@ -102,39 +102,39 @@ final class ManagedNode implements AutoCloseable {
         recovery.within(participant.isVoter() ? GRACE_MILLIS : 0);
     }
 
-    private void serveMember(Connection connection, Runnable authenticated) throws IOException {
+    private void serveMember(TlsConnection connection, Runnable authenticated) throws IOException {
         Revision current = participant.committed();
         if (!current.trusts(connection.fingerprint())) {
-            connection.receive(in -> "", JoinRequest.MAX_BYTES); // Closing with unread data would discard the reply.
-            connection.send(Reply.unknownSender(current.sequence()));
+            connection.receive(in -> "", AdmissionRequest.MAX_BYTES); // Closing with unread data would discard the reply.
+            connection.send(MemberReply.unknownSender(current.sequence()));
             recovery.within(MAX_RETRY_MILLIS); // The peer may have joined while this node was away.
             return;
         }
         authenticated.run();
         while (true) {
-            connection.send(handle(connection.fingerprint(), connection.receive(Request::read, Codec.MAX_BYTES)));
+            connection.send(handle(connection.fingerprint(), connection.receive(MemberRequest::read, ClusterCodec.MAX_BYTES)));
         }
     }
 
-    private Reply handle(String fingerprint, Request request) {
-        Reply reply = participant.handle(fingerprint, request);
-        if (request.kind() == Request.Kind.COMMIT) {
+    private MemberReply handle(String fingerprint, MemberRequest request) {
+        MemberReply reply = participant.handle(fingerprint, request);
+        if (request.kind() == MemberRequest.Kind.COMMIT) {
             updateListeners();
         }
-        boolean isChange = request.kind() == Request.Kind.ACCEPT || request.kind() == Request.Kind.COMMIT;
+        boolean isChange = request.kind() == MemberRequest.Kind.ACCEPT || request.kind() == MemberRequest.Kind.COMMIT;
         if (isChange && reply.isOk() && !fingerprint.equals(identity.fingerprint())) {
             recovery.within(GRACE_MILLIS);
         }
         return reply;
     }
 
-    Revision change(Coordinator.Edit edit, ChangeOptions options, Consumer<String> output) throws ClusterException {
+    Revision change(ChangeCoordinator.Edit edit, ChangeOptions options, Consumer<String> output) throws ClusterException {
         if (!commandPermit.tryAcquire()) {
-            throw new ClusterException(Participant.CONCURRENT_CHANGE);
+            throw new ClusterException(ChangeParticipant.CONCURRENT_CHANGE);
         }
         try {
             if (!coordinatorLock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new ClusterException(Participant.CONCURRENT_CHANGE);
+                throw new ClusterException(ChangeParticipant.CONCURRENT_CHANGE);
             }
             try {
                 return coordinator.change(edit, options, output);
@@ -155,7 +155,7 @@ final class ManagedNode implements AutoCloseable {
         boolean isSettled = false;
         coordinatorLock.lock();
         try {
-            Replies status = coordinator.recover();
+            MemberReplies status = coordinator.recover();
             Revision current = participant.committed();
             isSettled = participant.isVoter()
                     && participant.state().vote().accepted() == null
@@ -255,7 +255,7 @@ final class ManagedNode implements AutoCloseable {
     /** Queries all members, and prompts the recovery if one of them is outdated. */
     private ClusterStatus query() {
         Revision current = participant.committed();
-        Replies replies = network.call(current, current.memberIds(), Request.of(Request.Kind.STATUS, current));
+        MemberReplies replies = network.call(current, current.memberIds(), MemberRequest.of(MemberRequest.Kind.STATUS, current));
 
         List<String> problems = new ArrayList<>(listenerProblems);
         String problem = recoveryProblem;

@@ -9,5 +9,5 @@ interface Network {
     /**
      * Sends a request to members of a revision, which may include this node, and waits for each response or timeout.
      */
-    Replies call(Revision revision, Collection<Integer> nodeIds, Request request);
+    MemberReplies call(Revision revision, Collection<Integer> nodeIds, MemberRequest request);
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The files of a member. A revision is first stored in the state file, and then installed as corosync.conf and the key
  * file. An interrupted installation is repeated before the node starts, so both files change together.
  */
-record NodeStore(Disk disk, Path configuration) {
+record NodeStore(MemberDisk disk, Path configuration) {
     static final String PRIVATE = "rw-------";
     static final Path DEFAULT_KEY_FILE = Path.of("/etc/corosync/authkey");
 
@@ -33,18 +33,18 @@ record NodeStore(Disk disk, Path configuration) {
 
     /** Returns the stored state, or null if the node is not managed. */
     @Nullable
-    NodeState load() throws ClusterException {
+    MemberState load() throws ClusterException {
         Bytes content = disk.read(stateFile());
         try {
-            return content == null ? null : Codec.decode(content, NodeState::read);
+            return content == null ? null : ClusterCodec.decode(content, MemberState::read);
         } catch (IOException e) {
             throw new ClusterException("Cannot use " + stateFile() + ": " + e.getMessage()
                     + ". Delete it, and run \"carousel cluster adopt ADDRESS TOKEN\" with a token from another node.");
         }
     }
 
-    NodeState save(NodeState state) throws ClusterException {
-        disk.write(stateFile(), Codec.encode(state), PRIVATE);
+    MemberState save(MemberState state) throws ClusterException {
+        disk.write(stateFile(), ClusterCodec.encode(state), PRIVATE);
         return state;
     }
 
@@ -81,11 +81,11 @@ record NodeStore(Disk disk, Path configuration) {
                 .equals(localText(second, "").without("totem", "config_version"));
     }
 
-    boolean isTextEdited(NodeState state) throws ClusterException {
+    boolean isTextEdited(MemberState state) throws ClusterException {
         return differs(configuration, state.installed().textDigest());
     }
 
-    boolean isKeyEdited(NodeState state) throws ClusterException {
+    boolean isKeyEdited(MemberState state) throws ClusterException {
         return differs(keyFile(state.local().keyFile()), state.installed().keyDigest());
     }
 
@@ -96,12 +96,12 @@ record NodeStore(Disk disk, Path configuration) {
 
     /** Returns whether init or join stored the state but not corosync.conf, without which no node can start. */
     boolean isSetupUnfinished() throws ClusterException {
-        NodeState state = disk.read(configuration) == null ? load() : null;
+        MemberState state = disk.read(configuration) == null ? load() : null;
         return state != null && state.installed().sequence() == 0;
     }
 
     /** Returns whether the machine was set up for another cluster without removing its state. */
-    boolean isReassigned(NodeState state) {
+    boolean isReassigned(MemberState state) {
         return state.installed().sequence() > 0
                 && currentText()
                         .filter(text -> !text.sections("totem").isEmpty()
@@ -115,7 +115,7 @@ record NodeStore(Disk disk, Path configuration) {
      *
      * @param notices receives a message for each backup of a file that this class had not written
      */
-    NodeState install(NodeState state, Consumer<String> notices) throws ClusterException {
+    MemberState install(MemberState state, Consumer<String> notices) throws ClusterException {
         Revision revision = state.committed();
         Bytes text = localText(revision.text(), state.local().keyFile()).bytes();
         replace(
@@ -125,9 +125,9 @@ record NodeStore(Disk disk, Path configuration) {
                 "r--------",
                 notices);
         replace(configuration, text, state.installed().textDigest(), "rw-r--r--", notices);
-        NodeState.Installed installed = new NodeState.Installed(
+        MemberState.Installed installed = new MemberState.Installed(
                 revision.sequence(), text.digest(), revision.key().digest());
-        return save(new NodeState(state.local(), revision, state.vote(), installed));
+        return save(new MemberState(state.local(), revision, state.vote(), installed));
     }
 
     private void replace(Path file, Bytes content, String knownDigest, String mode, Consumer<String> notices)

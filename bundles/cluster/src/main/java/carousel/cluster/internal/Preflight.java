@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Checks that the right nodes are available for a change, and shows its effect. */
-record Preflight(Replies status, Revision next, Host.Ring ring, ChangeOptions options) {
+record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, ChangeOptions options) {
     private static final int MAX_DIFFERENCES = 40;
 
     private Revision base() {
@@ -28,7 +28,7 @@ record Preflight(Replies status, Revision next, Host.Ring ring, ChangeOptions op
     }
 
     boolean hasMajority() {
-        return base().voterIds().stream().filter(status.succeeded()::contains).count() >= Agreement.majority(base());
+        return base().voterIds().stream().filter(status.succeeded()::contains).count() >= RevisionAgreement.majority(base());
     }
 
     void check() throws ClusterException {
@@ -45,7 +45,7 @@ record Preflight(Replies status, Revision next, Host.Ring ring, ChangeOptions op
         boolean isForcedRemoval =
                 options.isForced() && !removed().isEmpty() && status.succeeded().containsAll(next.voterIds());
         if (!hasMajority() && !isForcedRemoval) {
-            throw new ClusterException("A change needs " + Agreement.majority(base()) + " of the "
+            throw new ClusterException("A change needs " + RevisionAgreement.majority(base()) + " of the "
                     + base().voterIds().size()
                     + " nodes. Nothing was changed." + status.failures()
                     + "\nStart the missing nodes. If they are lost permanently, make sure that they are"
@@ -108,15 +108,15 @@ record Preflight(Replies status, Revision next, Host.Ring ring, ChangeOptions op
         } else if (differences.isEmpty()) {
             output.accept("  no settings");
         }
-        Votes before = Votes.of(base().text(), ring);
-        Votes after = Votes.of(next.text(), ring);
+        ConfiguredVotes before = ConfiguredVotes.of(base().text(), ring);
+        ConfiguredVotes after = ConfiguredVotes.of(next.text(), ring);
         if (before.equals(after)) {
             output.accept("Quorum is unchanged: " + after.describe() + ".");
             return;
         }
         output.accept("Quorum before: " + before.describe() + ".");
         output.accept("Quorum after:  " + after.describe() + ".");
-        Votes.advice(next.text()).ifPresent(output);
+        ConfiguredVotes.advice(next.text()).ifPresent(output);
         if (before.isQuorate() && !after.isQuorate() && !options.isForced()) {
             throw new ClusterException(
                     "The cluster would lose quorum, so nothing was changed. Start or remove the nodes"

@@ -20,14 +20,14 @@ import java.util.stream.Collectors;
  * @param port the TCP port on which members accept each other's requests
  * @param highestNodeId the highest id that a node has had, so that the id of a removed node is not reused
  */
-record Revision(long sequence, long id, ConfigText text, Bytes key, List<Member> members, int port, int highestNodeId)
-        implements Codec.Writer {
+record Revision(long sequence, long id, ConfigText text, Bytes key, List<ClusterMember> members, int port, int highestNodeId)
+        implements ClusterCodec.Writer {
     static final int DEFAULT_PORT = 5420;
 
     /** The size of a new cluster key, as corosync-keygen writes it. */
     static final int KEY_BYTES = 256;
 
-    static Revision first(ConfigText text, Bytes key, Member founder, int port) {
+    static Revision first(ConfigText text, Bytes key, ClusterMember founder, int port) {
         return new Revision(0, 0, text, key, List.of(founder), port, 0)
                 .with(text)
                 .numbered(1, 0);
@@ -43,10 +43,10 @@ record Revision(long sequence, long id, ConfigText text, Bytes key, List<Member>
     }
 
     /** Adds a member, or replaces the one with the same id. */
-    Revision with(Member member) {
-        List<Member> all = new ArrayList<>(withoutMember(member.id()).members());
+    Revision with(ClusterMember member) {
+        List<ClusterMember> all = new ArrayList<>(withoutMember(member.id()).members());
         all.add(member);
-        all.sort(Comparator.comparingInt(Member::id));
+        all.sort(Comparator.comparingInt(ClusterMember::id));
         return new Revision(sequence, id, text, key, List.copyOf(all), port, highestNodeId);
     }
 
@@ -55,7 +55,7 @@ record Revision(long sequence, long id, ConfigText text, Bytes key, List<Member>
     }
 
     Revision withoutMember(int nodeId) {
-        List<Member> others =
+        List<ClusterMember> others =
                 members.stream().filter(member -> member.id() != nodeId).toList();
         return new Revision(sequence, id, text, key, others, port, highestNodeId);
     }
@@ -64,7 +64,7 @@ record Revision(long sequence, long id, ConfigText text, Bytes key, List<Member>
         return port + 1;
     }
 
-    Optional<Member> member(int nodeId) {
+    Optional<ClusterMember> member(int nodeId) {
         return members.stream().filter(member -> member.id() == nodeId).findFirst();
     }
 
@@ -73,11 +73,11 @@ record Revision(long sequence, long id, ConfigText text, Bytes key, List<Member>
     }
 
     List<Integer> memberIds() {
-        return members.stream().map(Member::id).toList();
+        return members.stream().map(ClusterMember::id).toList();
     }
 
     List<Integer> voterIds() {
-        return members.stream().filter(Member::isVoter).map(Member::id).toList();
+        return members.stream().filter(ClusterMember::isVoter).map(ClusterMember::id).toList();
     }
 
     List<Integer> nodeIds() {
@@ -101,9 +101,9 @@ record Revision(long sequence, long id, ConfigText text, Bytes key, List<Member>
     public void write(DataOutputStream out) throws IOException {
         out.writeLong(sequence);
         out.writeLong(id);
-        Codec.writeBytes(out, text.bytes());
-        Codec.writeBytes(out, key);
-        Codec.writeList(out, members);
+        ClusterCodec.writeBytes(out, text.bytes());
+        ClusterCodec.writeBytes(out, key);
+        ClusterCodec.writeList(out, members);
         out.writeShort(port);
         out.writeInt(highestNodeId);
     }
@@ -112,9 +112,9 @@ record Revision(long sequence, long id, ConfigText text, Bytes key, List<Member>
         return new Revision(
                 in.readLong(),
                 in.readLong(),
-                ConfigText.parse(Codec.readBytes(in, ConfigText.MAX_BYTES)),
-                Codec.readBytes(in, CryptoSettings.MAX_KEY_BYTES),
-                Codec.readList(in, Member::read),
+                ConfigText.parse(ClusterCodec.readBytes(in, ConfigText.MAX_BYTES)),
+                ClusterCodec.readBytes(in, CryptoSettings.MAX_KEY_BYTES),
+                ClusterCodec.readList(in, ClusterMember::read),
                 in.readUnsignedShort(),
                 in.readInt());
     }

@@ -27,14 +27,14 @@ public final class SetupProgram {
     private static final Path DEFAULT_CONFIGURATION = Path.of("/etc/corosync/corosync.conf");
 
     private final CommandLine line;
-    private final Installation installation;
+    private final InstalledDistribution installation;
     private final NodeStore store;
     private final String keyFile;
     private final String name;
     private final boolean startsService;
     private final NodeIdentity identity = NodeIdentity.generate();
 
-    private SetupProgram(CommandLine line, Installation installation) throws ClusterException {
+    private SetupProgram(CommandLine line, InstalledDistribution installation) throws ClusterException {
         this.line = line;
         this.installation = installation;
         Path file = line.value("--configuration")
@@ -62,7 +62,7 @@ public final class SetupProgram {
                 print(ClusterSyntax.HELP);
                 System.exit(line.isHelp() || arguments.length == 0 ? 0 : 1);
             }
-            new SetupProgram(line, new Installation(Path.of(System.getProperty("carousel.home", "")))).run();
+            new SetupProgram(line, new InstalledDistribution(Path.of(System.getProperty("carousel.home", "")))).run();
         } catch (ClusterException | CommandFailure e) {
             System.err.println(ClusterSyntax.printable(String.valueOf(e.getMessage())));
             System.exit(1);
@@ -125,7 +125,7 @@ public final class SetupProgram {
         Revision revision = Revision.first(
                 NodeStore.localText(text, keyFile),
                 Bytes.random(new SecureRandom(), Revision.KEY_BYTES),
-                new Member(1, identity.fingerprint(), Member.Role.VOTER),
+                new ClusterMember(1, identity.fingerprint(), ClusterMember.Role.VOTER),
                 ClusterSyntax.port(line));
         checkUsable(revision, addresses);
         List<String> notices = write(revision, 1, false);
@@ -155,17 +155,17 @@ public final class SetupProgram {
                     new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine(), "");
         }
         List<String> addresses = givenAddresses();
-        JoinReply reply;
+        AdmissionReply reply;
         try (JoinClient client = new JoinClient(
                 line.operands().get(0), ClusterSyntax.port(line), JoinToken.parse(tokenText), identity)) {
             if (addresses.isEmpty()) {
                 addresses = List.of(client.localAddress());
             }
             checkUsable(
-                    client.request(JoinRequest.Kind.PREVIEW, name, addresses, "")
+                    client.request(AdmissionRequest.Kind.PREVIEW, name, addresses, "")
                             .granted(),
                     addresses);
-            reply = client.request(JoinRequest.Kind.JOIN, name, addresses, "");
+            reply = client.request(AdmissionRequest.Kind.JOIN, name, addresses, "");
         }
         Revision revision = reply.granted();
         int nodeId = ListedNode.named(revision.text(), name).id();
@@ -173,7 +173,7 @@ public final class SetupProgram {
         print("Joined cluster \"" + revision.text().clusterName() + "\" as node " + name + " (id " + nodeId + ") at "
                 + String.join(", ", addresses) + ".");
         notices.forEach(SetupProgram::print);
-        if (Votes.isTwoNode(revision.text())) {
+        if (ConfiguredVotes.isTwoNode(revision.text())) {
             print("quorum.two_node is removed when a third node gets its vote.");
         }
         start();
@@ -181,7 +181,7 @@ public final class SetupProgram {
             print(installation.awaitVote());
         } else {
             print("The node gets its vote when it is in the ring. \"carousel cluster status --wait\" waits for that.");
-            Votes.advice(Edits.promote(revision, nodeId).text()).ifPresent(SetupProgram::print);
+            ConfiguredVotes.advice(Edits.promote(revision, nodeId).text()).ifPresent(SetupProgram::print);
         }
     }
 
@@ -256,8 +256,8 @@ public final class SetupProgram {
             store.moveAside(file, ".backup")
                     .ifPresent(backup -> notices.add("Saved the previous " + file + " as " + backup + "."));
         }
-        NodeState state = store.save(
-                NodeState.initial(new NodeState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision));
+        MemberState state = store.save(
+                MemberState.initial(new MemberState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision));
         if (isPrivate) {
             store.disk()
                     .write(

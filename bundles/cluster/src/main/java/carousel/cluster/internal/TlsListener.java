@@ -44,7 +44,7 @@ final class TlsListener implements AutoCloseable {
 
     interface Handler {
         /** Serves a connection. Running {@code authenticated} lifts its limits. */
-        void serve(Connection connection, Runnable authenticated) throws IOException;
+        void serve(TlsConnection connection, Runnable authenticated) throws IOException;
     }
 
     private final NodeIdentity identity;
@@ -70,7 +70,7 @@ final class TlsListener implements AutoCloseable {
                 .toList();
         servers.forEach((address, server) -> {
             if (!wanted.contains(address)) {
-                Connection.closeQuietly(server);
+                TlsConnection.closeQuietly(server);
             }
         });
         servers.keySet().retainAll(wanted);
@@ -121,16 +121,16 @@ final class TlsListener implements AutoCloseable {
     }
 
     private void serve(LimitedSocket socket) {
-        Future<?> deadline = Connection.closeAfter(socket, limits.time());
+        Future<?> deadline = TlsConnection.closeAfter(socket, limits.time());
         try {
             socket.setSoTimeout(IDLE_TIMEOUT_MILLIS);
-            handler.serve(new Connection(socket, identity, false), () -> {
+            handler.serve(new TlsConnection(socket, identity, false), () -> {
                 socket.isAuthenticated = true;
                 deadline.cancel(false);
             });
         } catch (IOException e) {
             if (!socket.isAuthenticated) {
-                logDrop(socket, deadline.isDone() ? "it did not authenticate in time" : Connection.reason(e));
+                logDrop(socket, deadline.isDone() ? "it did not authenticate in time" : TlsConnection.reason(e));
             }
         } catch (RuntimeException e) {
             LOG.error("A request from {} failed", socket.getInetAddress().getHostAddress(), e);
@@ -139,7 +139,7 @@ final class TlsListener implements AutoCloseable {
             synchronized (this) {
                 sockets.remove(socket);
             }
-            Connection.closeQuietly(socket);
+            TlsConnection.closeQuietly(socket);
         }
     }
 
@@ -157,8 +157,8 @@ final class TlsListener implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        servers.values().forEach(Connection::closeQuietly);
-        sockets.forEach(Connection::closeQuietly);
+        servers.values().forEach(TlsConnection::closeQuietly);
+        sockets.forEach(TlsConnection::closeQuietly);
     }
 
     private final class Server extends ServerSocket {

@@ -26,69 +26,69 @@ final class TlsNetwork implements Network, AutoCloseable {
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
     private final NodeIdentity identity;
-    private final Function<Request, Reply> local;
+    private final Function<MemberRequest, MemberReply> local;
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("carousel-cluster-call"));
 
     /** The connections that no request is using, by the peer's fingerprint. */
-    private final Map<String, Connection> idle = new ConcurrentHashMap<>();
+    private final Map<String, TlsConnection> idle = new ConcurrentHashMap<>();
 
     /** @param local executes the requests to this node */
-    TlsNetwork(NodeIdentity identity, Function<Request, Reply> local) {
+    TlsNetwork(NodeIdentity identity, Function<MemberRequest, MemberReply> local) {
         this.identity = identity;
         this.local = local;
     }
 
     @Override
-    public Replies call(Revision revision, Collection<Integer> nodeIds, Request request) {
-        Map<Integer, CompletableFuture<Reply>> calls = new TreeMap<>();
+    public MemberReplies call(Revision revision, Collection<Integer> nodeIds, MemberRequest request) {
+        Map<Integer, CompletableFuture<MemberReply>> calls = new TreeMap<>();
         nodeIds.forEach(id -> calls.put(id, start(revision, revision.member(id).orElseThrow(), request)));
-        SortedMap<Integer, Reply> replies = new TreeMap<>();
+        SortedMap<Integer, MemberReply> replies = new TreeMap<>();
         calls.forEach((id, call) -> replies.put(id, call.join()));
-        return new Replies(revision, replies);
+        return new MemberReplies(revision, replies);
     }
 
-    private CompletableFuture<Reply> start(Revision revision, Member member, Request request) {
-        Duration timeout = request.kind() == Request.Kind.STATUS ? STATUS_TIMEOUT : STEP_TIMEOUT;
+    private CompletableFuture<MemberReply> start(Revision revision, ClusterMember member, MemberRequest request) {
+        Duration timeout = request.kind() == MemberRequest.Kind.STATUS ? STATUS_TIMEOUT : STEP_TIMEOUT;
         try {
             if (member.fingerprint().equals(identity.fingerprint())) {
                 return CompletableFuture.supplyAsync(() -> local.apply(request), threads)
                         .completeOnTimeout(
-                                Reply.unreachable("No response; its disk may be stalled."),
+                                MemberReply.unreachable("No response; its disk may be stalled."),
                                 timeout.toSeconds(),
                                 TimeUnit.SECONDS);
             }
             return CompletableFuture.supplyAsync(() -> send(revision, member, request, timeout), threads);
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedFuture(Reply.unreachable("The local node is stopping."));
+            return CompletableFuture.completedFuture(MemberReply.unreachable("The local node is stopping."));
         }
     }
 
-    private Reply send(Revision revision, Member member, Request request, Duration timeout) {
+    private MemberReply send(Revision revision, ClusterMember member, MemberRequest request, Duration timeout) {
         Set<String> reasons = new LinkedHashSet<>();
-        Connection open = idle.remove(member.fingerprint());
+        TlsConnection open = idle.remove(member.fingerprint());
         if (open != null) {
             try {
                 return exchange(open, request, timeout);
             } catch (IOException e) {
-                reasons.add(Connection.reason(e)); // The peer may have restarted. Repeating a request is harmless.
+                reasons.add(TlsConnection.reason(e)); // The peer may have restarted. Repeating a request is harmless.
             }
         }
         for (String address : revision.node(member.id()).addresses().values()) {
             try {
                 return exchange(
-                        Connection.open(address, revision.port(), identity, member.fingerprint()), request, timeout);
+                        TlsConnection.open(address, revision.port(), identity, member.fingerprint()), request, timeout);
             } catch (IOException e) {
-                reasons.add(Connection.reason(e));
+                reasons.add(TlsConnection.reason(e));
             }
         }
-        return Reply.unreachable(
+        return MemberReply.unreachable(
                 "Not reachable on TCP port " + revision.port() + " (" + String.join("; ", reasons) + ").");
     }
 
-    private Reply exchange(Connection connection, Request request, Duration timeout) throws IOException {
+    private MemberReply exchange(TlsConnection connection, MemberRequest request, Duration timeout) throws IOException {
         boolean isKept = false;
         try {
-            Reply reply = connection.exchange(request, Reply::read, timeout);
+            MemberReply reply = connection.exchange(request, MemberReply::read, timeout);
             isKept = reply.isOk()
                     && !threads.isShutdown()
                     && idle.putIfAbsent(connection.fingerprint(), connection) == null;

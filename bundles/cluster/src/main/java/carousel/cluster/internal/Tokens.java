@@ -20,7 +20,7 @@ final class Tokens {
     private static final long CLOCK_TOLERANCE_MILLIS = 60_000;
 
     private record Issued(String digest, long createdMillis, long expiresMillis, boolean isUsed)
-            implements Codec.Writer {
+            implements ClusterCodec.Writer {
         /** Returns whether the token may be used. Setting the clock back must not extend its life indefinitely. */
         boolean isValid(long nowMillis) {
             return !isUsed && nowMillis < expiresMillis && nowMillis >= createdMillis - CLOCK_TOLERANCE_MILLIS;
@@ -51,7 +51,7 @@ final class Tokens {
     synchronized void load() throws ClusterException {
         Bytes content = store.disk().read(store.tokenFile());
         try {
-            issued = content == null ? List.of() : Codec.decode(content, in -> Codec.readList(in, Issued::read));
+            issued = content == null ? List.of() : ClusterCodec.decode(content, in -> ClusterCodec.readList(in, Issued::read));
         } catch (IOException e) {
             throw new ClusterException(
                     "The join tokens in " + store.tokenFile() + " are ignored: " + e.getMessage() + ".");
@@ -121,7 +121,7 @@ final class Tokens {
     }
 
     private void save(List<Issued> all) throws ClusterException {
-        store.disk().write(store.tokenFile(), Codec.encode(out -> Codec.writeList(out, all)), NodeStore.PRIVATE);
+        store.disk().write(store.tokenFile(), ClusterCodec.encode(out -> ClusterCodec.writeList(out, all)), NodeStore.PRIVATE);
         issued = all;
     }
 }

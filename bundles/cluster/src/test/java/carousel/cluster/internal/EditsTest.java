@@ -47,7 +47,7 @@ class EditsTest {
             }""";
 
     private static Revision revision(byte[] file) throws IOException {
-        return Revision.first(ConfigText.parse(new Bytes(file)), Bytes.EMPTY, new Member(1, "a", Member.Role.VOTER), 1);
+        return Revision.first(ConfigText.parse(new Bytes(file)), Bytes.EMPTY, new ClusterMember(1, "a", ClusterMember.Role.VOTER), 1);
     }
 
     private static Revision revision(String file) throws IOException {
@@ -78,9 +78,9 @@ class EditsTest {
     @Test
     void thirdVoteRemovesTwoNodeAndRaisesExpectedVotes() throws Exception {
         ConfigText text = Edits.promote(join(revision(FILE), "c", "fd00::3"), 3).text();
-        assertFalse(Votes.isTwoNode(text));
+        assertFalse(ConfiguredVotes.isTwoNode(text));
         assertEquals(Optional.of("3"), text.value("quorum", "expected_votes"));
-        assertEquals(3, Votes.votingNodes(text));
+        assertEquals(3, ConfiguredVotes.votingNodes(text));
     }
 
     @Test
@@ -102,9 +102,9 @@ class EditsTest {
         ConfigText text = revision(FILE.replace(
                         "expected_votes: 2\n\ttwo_node: 1", "provider: corosync_votequorum\ndevice {\nmodel: net\n}"))
                 .text();
-        assertEquals(new Votes(3, 2, 3, 1), Votes.of(text, new Host.Ring(Set.of(1, 2), true)));
-        assertEquals(new Votes(3, 2, 2, 0), Votes.of(text, new Host.Ring(Set.of(1, 2), false)));
-        assertEquals(Optional.empty(), Votes.advice(text));
+        assertEquals(new ConfiguredVotes(3, 2, 3, 1), ConfiguredVotes.of(text, new NodeRuntime.Ring(Set.of(1, 2), true)));
+        assertEquals(new ConfiguredVotes(3, 2, 2, 0), ConfiguredVotes.of(text, new NodeRuntime.Ring(Set.of(1, 2), false)));
+        assertEquals(Optional.empty(), ConfiguredVotes.advice(text));
     }
 
     @Test

@@ -32,7 +32,7 @@ class JoinListenerTest {
     private static final String ADDRESS = "127.0.0.1";
     private static final Duration LONG = Duration.ofMinutes(10);
 
-    private SimulatedHost host;
+    private SimulatedNodeRuntime host;
     private ManagedNode node;
     private Revision before;
     private int port;
@@ -59,13 +59,13 @@ class JoinListenerTest {
         before = Revision.first(
                 InitialConfiguration.create("test", new UUID(0, 0), "a", List.of(ADDRESS)),
                 Bytes.of("key"),
-                new Member(1, identity.fingerprint(), Member.Role.VOTER),
+                new ClusterMember(1, identity.fingerprint(), ClusterMember.Role.VOTER),
                 port);
-        host = new SimulatedHost(store, () -> Set.of(1));
+        host = new SimulatedNodeRuntime(store, () -> Set.of(1));
         node = new ManagedNode(
                 store,
-                NodeState.initial(
-                        new NodeState.Local(1, directory.resolve("key").toString(), new Bytes(identity.encode())),
+                MemberState.initial(
+                        new MemberState.Local(1, directory.resolve("key").toString(), new Bytes(identity.encode())),
                         before),
                 host);
         node.start();
@@ -81,10 +81,10 @@ class JoinListenerTest {
         try (JoinClient client = new JoinClient(ADDRESS, port, token, NodeIdentity.generate())) {
             assertEquals(
                     Bytes.EMPTY,
-                    client.request(JoinRequest.Kind.PREVIEW, name, List.of(address), "")
+                    client.request(AdmissionRequest.Kind.PREVIEW, name, List.of(address), "")
                             .granted()
                             .key());
-            return client.request(JoinRequest.Kind.JOIN, name, List.of(address), "")
+            return client.request(AdmissionRequest.Kind.JOIN, name, List.of(address), "")
                     .granted();
         }
     }
@@ -156,11 +156,11 @@ class JoinListenerTest {
     @Test
     void memberPortRejectsEveryRequestOfANonMember() throws Exception {
         NodeIdentity other = NodeIdentity.generate();
-        for (Request.Kind kind : Request.Kind.values()) {
-            try (Connection connection = Connection.open(
+        for (MemberRequest.Kind kind : MemberRequest.Kind.values()) {
+            try (TlsConnection connection = TlsConnection.open(
                     ADDRESS, port, other, before.members().get(0).fingerprint())) {
-                Request request = new Request(kind, 0, 1, before.numbered(2, 2), ChangeOptions.NONE);
-                assertEquals(Reply.unknownSender(1), connection.exchange(request, Reply::read, LONG));
+                MemberRequest request = new MemberRequest(kind, 0, 1, before.numbered(2, 2), ChangeOptions.NONE);
+                assertEquals(MemberReply.unknownSender(1), connection.exchange(request, MemberReply::read, LONG));
             }
         }
         assertEquals(before, node.participant().committed());

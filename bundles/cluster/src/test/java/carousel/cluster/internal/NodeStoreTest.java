@@ -19,9 +19,9 @@ class NodeStoreTest {
         return new NodeStore(new LocalDisk(), directory.resolve("corosync/corosync.conf"));
     }
 
-    private NodeState install() throws ClusterException {
-        NodeState.Local local = new NodeState.Local(1, directory.resolve("key").toString(), Bytes.EMPTY);
-        return store().install(NodeState.initial(local, new SimulatedCluster(1, 1).newest()), notice -> {});
+    private MemberState install() throws ClusterException {
+        MemberState.Local local = new MemberState.Local(1, directory.resolve("key").toString(), Bytes.EMPTY);
+        return store().install(MemberState.initial(local, new SimulatedCluster(1, 1).newest()), notice -> {});
     }
 
     private static String mode(Path file) throws IOException {

@@ -52,7 +52,7 @@ final class SimulatedCluster {
     SimulatedCluster(int size, long seed) throws ClusterException {
         random = new Random(seed);
         ConfigText text = InitialConfiguration.create("test", new UUID(0, 0), "n1", addresses("n1"));
-        install(1, Revision.first(text, newKey(), new Member(1, "n1", Member.Role.VOTER), Revision.DEFAULT_PORT));
+        install(1, Revision.first(text, newKey(), new ClusterMember(1, "n1", ClusterMember.Role.VOTER), Revision.DEFAULT_PORT));
         for (int id = 2; id <= size; id++) {
             join(node(1), "n" + id);
             node(id).recover();
@@ -64,11 +64,11 @@ final class SimulatedCluster {
         return List.of(name + "-a", name + "-b");
     }
 
-    static Coordinator.Edit setToken(int millis) {
+    static ChangeCoordinator.Edit setToken(int millis) {
         return base -> Edits.apply(base, base.text().with("totem", "token", Integer.toString(millis)), "");
     }
 
-    Coordinator.Edit rotateKey() {
+    ChangeCoordinator.Edit rotateKey() {
         return base -> Edits.rotateKey(base, newKey(), false);
     }
 
@@ -91,7 +91,7 @@ final class SimulatedCluster {
     }
 
     private void install(int id, Revision revision) {
-        NodeState state = NodeState.initial(new NodeState.Local(id, "", Bytes.EMPTY), revision);
+        MemberState state = MemberState.initial(new MemberState.Local(id, "", Bytes.EMPTY), revision);
         Machine machine = new Machine(state);
         machines.put(id, machine);
         machine.boot();
@@ -138,37 +138,37 @@ final class SimulatedCluster {
         }
     }
 
-    private static <T extends Codec.Writer> T decode(Bytes bytes, Codec.Reader<T> reader) {
+    private static <T extends ClusterCodec.Writer> T decode(Bytes bytes, ClusterCodec.Reader<T> reader) {
         try {
-            return Codec.decode(bytes, reader);
+            return ClusterCodec.decode(bytes, reader);
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
-    final class Machine implements Disk, Network {
+    final class Machine implements MemberDisk, Network {
         final int id;
         final Map<Path, Bytes> files = new HashMap<>();
         final NodeStore store = new NodeStore(this, CONFIGURATION);
-        final SimulatedHost host;
+        final SimulatedNodeRuntime host;
         private final String fingerprint;
 
-        Participant participant;
+        ChangeParticipant participant;
         boolean isUp;
         int partition;
         Predicate<Path> unwritable = file -> false;
 
-        Machine(NodeState state) {
+        Machine(MemberState state) {
             id = state.local().nodeId();
             fingerprint = state.committed().member(id).orElseThrow().fingerprint();
-            host = new SimulatedHost(
+            host = new SimulatedNodeRuntime(
                     store,
                     () -> machines.values().stream()
                             .filter(this::reaches)
                             .map(other -> other.id)
                             .collect(Collectors.toSet()));
-            participant = new Participant(store, state, host);
-            files.put(store.stateFile(), Codec.encode(state));
+            participant = new ChangeParticipant(store, state, host);
+            files.put(store.stateFile(), ClusterCodec.encode(state));
         }
 
         boolean isRunning() {
@@ -181,27 +181,27 @@ final class SimulatedCluster {
 
         void boot() {
             attempt(() -> {
-                NodeState state = store.load();
+                MemberState state = store.load();
                 if (state != null) {
                     isUp = true;
                     host.isStopped = false;
-                    participant = new Participant(store, state, host);
+                    participant = new ChangeParticipant(store, state, host);
                     participant.commit(state.committed());
                     host.load();
                 }
             });
         }
 
-        Revision change(Coordinator.Edit edit) throws ClusterException {
+        Revision change(ChangeCoordinator.Edit edit) throws ClusterException {
             return change(edit, ChangeOptions.NONE);
         }
 
-        Revision change(Coordinator.Edit edit, ChangeOptions options) throws ClusterException {
-            return new Coordinator(participant, this, host, random).change(edit, options, output::add);
+        Revision change(ChangeCoordinator.Edit edit, ChangeOptions options) throws ClusterException {
+            return new ChangeCoordinator(participant, this, host, random).change(edit, options, output::add);
         }
 
         void recover() throws ClusterException {
-            new Coordinator(participant, this, host, random).recover();
+            new ChangeCoordinator(participant, this, host, random).recover();
         }
 
         void assertHas(Revision revision) throws ClusterException {
@@ -227,7 +227,7 @@ final class SimulatedCluster {
             diskStep(file);
             files.put(file, content);
             if (file.equals(store.stateFile())) {
-                Revision committed = decode(content, NodeState::read).committed();
+                Revision committed = decode(content, MemberState::read).committed();
                 assertEquals(
                         history.computeIfAbsent(committed.sequence(), unused -> committed),
                         committed,
@@ -250,28 +250,28 @@ final class SimulatedCluster {
         }
 
         @Override
-        public Replies call(Revision revision, Collection<Integer> nodeIds, Request request) {
+        public MemberReplies call(Revision revision, Collection<Integer> nodeIds, MemberRequest request) {
             List<Integer> order = new ArrayList<>(nodeIds);
             Collections.shuffle(order, random);
-            SortedMap<Integer, Reply> replies = new TreeMap<>();
+            SortedMap<Integer, MemberReply> replies = new TreeMap<>();
             for (int nodeId : order) {
                 inFlight.run();
                 step();
                 replies.put(nodeId, deliver(machines.get(nodeId), request));
             }
             step();
-            return new Replies(revision, replies);
+            return new MemberReplies(revision, replies);
         }
 
-        private Reply deliver(@Nullable Machine target, Request request) {
+        private MemberReply deliver(@Nullable Machine target, MemberRequest request) {
             if (target == null || !reaches(target)) {
-                return Reply.unreachable("Not reachable.");
+                return MemberReply.unreachable("Not reachable.");
             }
             try {
-                Reply reply = target.participant.handle(fingerprint, request);
-                return target.partition == partition ? reply : Reply.unreachable("The reply was lost.");
+                MemberReply reply = target.participant.handle(fingerprint, request);
+                return target.partition == partition ? reply : MemberReply.unreachable("The reply was lost.");
             } catch (Killed e) {
-                return Reply.unreachable("Connection reset.");
+                return MemberReply.unreachable("Connection reset.");
             }
         }
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class TlsListenerTest {
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final NodeIdentity IDENTITY = NodeIdentity.generate();
-    private static final Codec.Writer LARGE = out -> out.write(new byte[20_000]);
+    private static final ClusterCodec.Writer LARGE = out -> out.write(new byte[20_000]);
 
     private final List<AutoCloseable> resources = new ArrayList<>();
     private int port;
@@ -31,7 +31,7 @@ class TlsListenerTest {
         TlsListener listener =
                 new TlsListener(IDENTITY, new TlsListener.Limits(3, 2, 16_384, time), (connection, authenticated) -> {
                     while (true) {
-                        connection.receive(in -> "", Codec.MAX_BYTES);
+                        connection.receive(in -> "", ClusterCodec.MAX_BYTES);
                         authenticated.run();
                         connection.send(out -> out.writeBoolean(true));
                     }
@@ -58,8 +58,8 @@ class TlsListenerTest {
         return socket;
     }
 
-    private static Connection authenticate(Socket socket) throws IOException {
-        Connection connection = new Connection(socket, IDENTITY, true);
+    private static TlsConnection authenticate(Socket socket) throws IOException {
+        TlsConnection connection = new TlsConnection(socket, IDENTITY, true);
         assertTrue(connection.<Boolean>exchange(out -> {}, DataInputStream::readBoolean, LONG));
         return connection;
     }
@@ -79,7 +79,7 @@ class TlsListenerTest {
     @Test
     void limitsBytesUntilAuthentication() throws IOException {
         listen(LONG);
-        Connection anonymous = new Connection(connect(1), IDENTITY, true);
+        TlsConnection anonymous = new TlsConnection(connect(1), IDENTITY, true);
         assertThrows(IOException.class, () -> anonymous.exchange(LARGE, DataInputStream::readBoolean, LONG));
         assertTrue(authenticate(connect(1)).<Boolean>exchange(LARGE, DataInputStream::readBoolean, LONG));
     }

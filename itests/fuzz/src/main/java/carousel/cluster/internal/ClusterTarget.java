@@ -21,8 +21,8 @@ public final class ClusterTarget {
     private static final int FILE = 4;
 
     private static final Revision BASE = oneNodeCluster();
-    private static final JoinRequest JOIN =
-            new JoinRequest(JoinRequest.Kind.JOIN, Bytes.of("secret"), "node2", "192.0.2.2", "");
+    private static final AdmissionRequest JOIN =
+            new AdmissionRequest(AdmissionRequest.Kind.JOIN, Bytes.of("secret"), "node2", "192.0.2.2", "");
 
     private ClusterTarget() {}
 
@@ -31,7 +31,7 @@ public final class ClusterTarget {
             return Revision.first(
                     InitialConfiguration.create("fuzzed", new UUID(1, 2), "node1", List.of("192.0.2.1")),
                     Bytes.of("key"),
-                    new Member(1, "first", Member.Role.VOTER),
+                    new ClusterMember(1, "first", ClusterMember.Role.VOTER),
                     Revision.DEFAULT_PORT);
         } catch (ClusterException e) {
             throw new IllegalStateException(e);
@@ -42,11 +42,11 @@ public final class ClusterTarget {
     public static void fuzzerTestOneInput(byte[] bytes) throws IOException {
         Input input = new Input(bytes);
         switch (input.nextByte()) {
-            case REQUEST -> decode(input.rest(), Request::read);
-            case REPLY -> decode(input.rest(), Reply::read);
-            case JOIN_REPLY -> decode(input.rest(), JoinReply::read);
+            case REQUEST -> decode(input.rest(), MemberRequest::read);
+            case REPLY -> decode(input.rest(), MemberReply::read);
+            case JOIN_REPLY -> decode(input.rest(), AdmissionReply::read);
             case JOIN_REQUEST -> {
-                JoinRequest request = decode(input.rest(), JoinRequest::read);
+                AdmissionRequest request = decode(input.rest(), AdmissionRequest::read);
                 if (request != null) {
                     join(BASE, request);
                 }
@@ -56,16 +56,16 @@ public final class ClusterTarget {
     }
 
     /** Adds the checksum, which the fuzzer could not guess. Returns null if the message is rejected. */
-    private static <T extends Codec.Writer> @Nullable T decode(byte[] fields, Codec.Reader<T> reader)
+    private static <T extends ClusterCodec.Writer> @Nullable T decode(byte[] fields, ClusterCodec.Reader<T> reader)
             throws IOException {
         T message;
         try {
-            message = Codec.decode(Codec.encode(out -> out.write(fields)), reader);
+            message = ClusterCodec.decode(ClusterCodec.encode(out -> out.write(fields)), reader);
         } catch (IOException rejected) {
             return null;
         }
         Violation.require(
-                message.equals(Codec.decode(Codec.encode(message), reader)), "a message changes when encoded");
+                message.equals(ClusterCodec.decode(ClusterCodec.encode(message), reader)), "a message changes when encoded");
         return message;
     }
 
@@ -79,7 +79,7 @@ public final class ClusterTarget {
         join(applied, JOIN);
     }
 
-    private static void join(Revision base, JoinRequest request) throws IOException {
+    private static void join(Revision base, AdmissionRequest request) throws IOException {
         Revision joined;
         try {
             joined =
@@ -96,16 +96,16 @@ public final class ClusterTarget {
     /** Returns well-formed inputs. */
     public static List<byte[]> seeds() {
         return List.of(
-                seed(REQUEST, Request.of(Request.Kind.COMMIT, BASE)),
-                seed(REPLY, new Reply(Reply.Result.OK, "warning", new Reply.Progress(1, 2, 3, 4, 5, true), BASE)),
+                seed(REQUEST, MemberRequest.of(MemberRequest.Kind.COMMIT, BASE)),
+                seed(REPLY, new MemberReply(MemberReply.Result.OK, "warning", new MemberReply.Progress(1, 2, 3, 4, 5, true), BASE)),
                 seed(JOIN_REQUEST, JOIN),
-                seed(JOIN_REPLY, new JoinReply(BASE, true, "")),
+                seed(JOIN_REPLY, new AdmissionReply(BASE, true, "")),
                 seed(FILE, out -> out.write(BASE.text().bytes().array())));
     }
 
     /** Replaces the format version with the kind, and removes the checksum. */
-    private static byte[] seed(int kind, Codec.Writer message) {
-        byte[] encoded = Codec.encode(message).array();
+    private static byte[] seed(int kind, ClusterCodec.Writer message) {
+        byte[] encoded = ClusterCodec.encode(message).array();
         encoded[0] = (byte) kind;
         return Arrays.copyOf(encoded, encoded.length - Integer.BYTES);
     }

@@ -13,8 +13,8 @@ import java.util.Optional;
  * @param needed the votes required for quorum, or 0 without votequorum
  * @param spareNodes how many more nodes can fail without a loss of quorum, whichever they are; 0 without votequorum
  */
-record Votes(long expected, long needed, long present, int spareNodes) {
-    static Votes of(ConfigText text, Host.Ring ring) {
+record ConfiguredVotes(long expected, long needed, long present, int spareNodes) {
+    static ConfiguredVotes of(ConfigText text, NodeRuntime.Ring ring) {
         List<ListedNode> nodes = ListedNode.all(text);
         long device = hasDevice(text) ? ConfigText.number(text.value("quorum.device", "votes"), nodes.size() - 1L) : 0;
         Map<Integer, Long> nodeVotes = new HashMap<>();
@@ -28,8 +28,8 @@ record Votes(long expected, long needed, long present, int spareNodes) {
                 ConfigText.number(text.value("quorum", "auto_tie_breaker"), 0) != 0);
         QuorumPrediction quorum = QuorumPrediction.of(rules, ring.members(), ring.hasDeviceVote());
         return text.value("quorum", "provider").orElse("").equals("corosync_votequorum")
-                ? new Votes(quorum.expected(), quorum.needed(), quorum.present(), quorum.spareNodes())
-                : new Votes(quorum.expected(), 0, quorum.present(), 0);
+                ? new ConfiguredVotes(quorum.expected(), quorum.needed(), quorum.present(), quorum.spareNodes())
+                : new ConfiguredVotes(quorum.expected(), 0, quorum.present(), 0);
     }
 
     static long votingNodes(ConfigText text) {

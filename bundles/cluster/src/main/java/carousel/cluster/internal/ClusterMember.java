@@ -9,7 +9,7 @@ import java.io.IOException;
  *
  * @param fingerprint identifies the node's TLS key
  */
-record Member(int id, String fingerprint, Role role) implements Codec.Writer {
+record ClusterMember(int id, String fingerprint, Role role) implements ClusterCodec.Writer {
     /** A new member has no say in changes until it has shown that it runs, so its failure cannot block the others. */
     enum Role {
         /** The node is new, and has {@code quorum_votes: 0} in the nodelist. */
@@ -31,7 +31,7 @@ record Member(int id, String fingerprint, Role role) implements Codec.Writer {
         out.writeUTF(role.name());
     }
 
-    static Member read(DataInputStream in) throws IOException {
-        return new Member(in.readInt(), in.readUTF(), Codec.readEnum(in, Role.class));
+    static ClusterMember read(DataInputStream in) throws IOException {
+        return new ClusterMember(in.readInt(), in.readUTF(), ClusterCodec.readEnum(in, Role.class));
     }
 }

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the change protocol to the node in this framework. */
-record RunningHost(NodeServices services, NodeStore store) implements Host {
+record OsgiNodeRuntime(NodeServices services, NodeStore store) implements NodeRuntime {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final Duration RING_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);

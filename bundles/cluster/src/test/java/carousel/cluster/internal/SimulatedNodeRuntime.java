@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A node that runs whatever its files contained at its last start or reload. */
-final class SimulatedHost implements Host {
+final class SimulatedNodeRuntime implements NodeRuntime {
     private final NodeStore store;
     private final Supplier<Set<Integer>> members;
 
@@ -24,7 +24,7 @@ final class SimulatedHost implements Host {
     private volatile long version;
     private volatile @Nullable Bytes key;
 
-    SimulatedHost(NodeStore store, Supplier<Set<Integer>> members) {
+    SimulatedNodeRuntime(NodeStore store, Supplier<Set<Integer>> members) {
         this.store = store;
         this.members = members;
     }

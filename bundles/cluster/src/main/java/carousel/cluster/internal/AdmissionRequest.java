@@ -10,7 +10,7 @@ import java.io.IOException;
  * @param addresses the new node's address on each link, separated by commas
  * @param filesDigest for an adoption, the result of {@link Edits#filesDigest} on the node
  */
-record JoinRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest) implements Codec.Writer {
+record AdmissionRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest) implements ClusterCodec.Writer {
     static final int MAX_BYTES = 4096;
 
     enum Kind {
@@ -23,16 +23,16 @@ record JoinRequest(Kind kind, Bytes secret, String name, String addresses, Strin
     @Override
     public void write(DataOutputStream out) throws IOException {
         out.writeUTF(kind.name());
-        Codec.writeBytes(out, secret);
+        ClusterCodec.writeBytes(out, secret);
         out.writeUTF(name);
         out.writeUTF(addresses);
         out.writeUTF(filesDigest);
     }
 
-    static JoinRequest read(DataInputStream in) throws IOException {
-        return new JoinRequest(
-                Codec.readEnum(in, Kind.class),
-                Codec.readBytes(in, JoinToken.SECRET_BYTES),
+    static AdmissionRequest read(DataInputStream in) throws IOException {
+        return new AdmissionRequest(
+                ClusterCodec.readEnum(in, Kind.class),
+                ClusterCodec.readBytes(in, JoinToken.SECRET_BYTES),
                 in.readUTF(),
                 in.readUTF(),
                 in.readUTF());

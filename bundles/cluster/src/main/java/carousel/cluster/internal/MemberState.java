@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param committed the newest revision that this node knows to be decided
  */
-record NodeState(Local local, Revision committed, Vote vote, Installed installed) implements Codec.Writer {
+record MemberState(Local local, Revision committed, Vote vote, Installed installed) implements ClusterCodec.Writer {
     /**
      * The properties that differ between members and never change.
      *
@@ -30,12 +30,12 @@ record NodeState(Local local, Revision committed, Vote vote, Installed installed
         static final Installed NOTHING = new Installed(0, "", "");
     }
 
-    static NodeState initial(Local local, Revision revision) {
-        return new NodeState(local, revision, Vote.NONE, Installed.NOTHING);
+    static MemberState initial(Local local, Revision revision) {
+        return new MemberState(local, revision, Vote.NONE, Installed.NOTHING);
     }
 
-    NodeState with(Vote newVote) {
-        return new NodeState(local, committed, newVote, installed);
+    MemberState with(Vote newVote) {
+        return new MemberState(local, committed, newVote, installed);
     }
 
     boolean isInstalled() {
@@ -46,21 +46,21 @@ record NodeState(Local local, Revision committed, Vote vote, Installed installed
     public void write(DataOutputStream out) throws IOException {
         out.writeInt(local.nodeId());
         out.writeUTF(local.keyFile());
-        Codec.writeBytes(out, local.identity());
+        ClusterCodec.writeBytes(out, local.identity());
         committed.write(out);
         out.writeLong(vote.promised());
         out.writeLong(vote.acceptedBallot());
-        Codec.writeOptional(out, vote.accepted());
+        ClusterCodec.writeOptional(out, vote.accepted());
         out.writeLong(installed.sequence());
         out.writeUTF(installed.textDigest());
         out.writeUTF(installed.keyDigest());
     }
 
-    static NodeState read(DataInputStream in) throws IOException {
-        return new NodeState(
-                new Local(in.readInt(), in.readUTF(), Codec.readBytes(in, Codec.MAX_BYTES)),
+    static MemberState read(DataInputStream in) throws IOException {
+        return new MemberState(
+                new Local(in.readInt(), in.readUTF(), ClusterCodec.readBytes(in, ClusterCodec.MAX_BYTES)),
                 Revision.read(in),
-                new Vote(in.readLong(), in.readLong(), Codec.readOptional(in, Revision::read)),
+                new Vote(in.readLong(), in.readLong(), ClusterCodec.readOptional(in, Revision::read)),
                 new Installed(in.readLong(), in.readUTF(), in.readUTF()));
     }
 }

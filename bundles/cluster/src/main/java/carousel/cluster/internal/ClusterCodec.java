@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes messages and state files. Each has a format version, its fields in network byte order, and a CRC-32C. */
-final class Codec {
+final class ClusterCodec {
     /** The limit for a message or a state file, which holds up to two configurations. */
     static final int MAX_BYTES = 4 * ConfigText.MAX_BYTES;
 
@@ -31,7 +31,7 @@ final class Codec {
         T read(DataInputStream in) throws IOException;
     }
 
-    private Codec() {}
+    private ClusterCodec() {}
 
     static Bytes encode(Writer value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

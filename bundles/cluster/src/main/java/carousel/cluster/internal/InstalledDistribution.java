@@ -11,7 +11,7 @@ import java.nio.file.Path;
  *
  * @param home the directory of the distribution
  */
-record Installation(Path home) {
+record InstalledDistribution(Path home) {
     private static final String UNIT = "corosync.service";
 
     private record Result(int status, String output) {}

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 
 /** A TLS connection that carries length-prefixed messages. Any thread may close it. */
-final class Connection implements AutoCloseable {
+final class TlsConnection implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
     private static final int HANDSHAKE_TIMEOUT_MILLIS = 10_000;
 
@@ -34,7 +34,7 @@ final class Connection implements AutoCloseable {
     private final String fingerprint;
 
     /** Performs the handshake on a connected socket. */
-    Connection(Socket socket, NodeIdentity identity, boolean isClient) throws IOException {
+    TlsConnection(Socket socket, NodeIdentity identity, boolean isClient) throws IOException {
         this.socket = socket;
         socket.setTcpNoDelay(true);
         tls = identity.handshake(socket, isClient);
@@ -42,14 +42,14 @@ final class Connection implements AutoCloseable {
     }
 
     /** Connects to a server, and checks its fingerprint before anything is sent. */
-    static Connection open(String address, int port, NodeIdentity identity, String fingerprint) throws IOException {
+    static TlsConnection open(String address, int port, NodeIdentity identity, String fingerprint) throws IOException {
         IOException failure = new UnknownHostException(address);
         for (InetAddress candidate : InetAddress.getAllByName(address)) {
             Socket socket = new Socket(java.net.Proxy.NO_PROXY);
             try {
                 socket.connect(new InetSocketAddress(candidate, port), CONNECT_TIMEOUT_MILLIS);
                 socket.setSoTimeout(HANDSHAKE_TIMEOUT_MILLIS);
-                Connection connection = new Connection(socket, identity, true);
+                TlsConnection connection = new TlsConnection(socket, identity, true);
                 if (connection.fingerprint().equals(fingerprint)) {
                     return connection;
                 }
@@ -71,21 +71,21 @@ final class Connection implements AutoCloseable {
         return socket.getLocalAddress();
     }
 
-    void send(Codec.Writer message) throws IOException {
-        Codec.writeBytes(tls.getOutputStream(), Codec.encode(message));
+    void send(ClusterCodec.Writer message) throws IOException {
+        ClusterCodec.writeBytes(tls.getOutputStream(), ClusterCodec.encode(message));
     }
 
-    <T> T receive(Codec.Reader<T> reader, int maxBytes) throws IOException {
-        return Codec.decode(Codec.readBytes(new DataInputStream(tls.getInputStream()), maxBytes), reader);
+    <T> T receive(ClusterCodec.Reader<T> reader, int maxBytes) throws IOException {
+        return ClusterCodec.decode(ClusterCodec.readBytes(new DataInputStream(tls.getInputStream()), maxBytes), reader);
     }
 
     /** Sends a request and returns the response. A timeout closes the connection, which also ends a blocked write. */
-    <T> T exchange(Codec.Writer request, Codec.Reader<T> reader, Duration timeout) throws IOException {
+    <T> T exchange(ClusterCodec.Writer request, ClusterCodec.Reader<T> reader, Duration timeout) throws IOException {
         CompletableFuture<Boolean> deadline = closeAfter(socket, timeout);
         try {
             socket.setSoTimeout(0);
             send(request);
-            return receive(reader, Codec.MAX_BYTES);
+            return receive(reader, ClusterCodec.MAX_BYTES);
         } catch (IOException e) {
             throw deadline.isDone()
                     ? new SocketTimeoutException("no response within " + timeout.toSeconds() + " s")

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
  *
  * @param revision the revision that lists these members
  */
-record Replies(Revision revision, SortedMap<Integer, Reply> byNode) {
-    List<Integer> where(Predicate<Reply> condition) {
+record MemberReplies(Revision revision, SortedMap<Integer, MemberReply> byNode) {
+    List<Integer> where(Predicate<MemberReply> condition) {
         return byNode.entrySet().stream()
                 .filter(entry -> condition.test(entry.getValue()))
                 .map(Map.Entry::getKey)
@@ -25,7 +25,7 @@ record Replies(Revision revision, SortedMap<Integer, Reply> byNode) {
     }
 
     List<Integer> succeeded() {
-        return where(Reply::isOk);
+        return where(MemberReply::isOk);
     }
 
     List<Integer> failed() {
@@ -33,13 +33,13 @@ record Replies(Revision revision, SortedMap<Integer, Reply> byNode) {
     }
 
     List<Integer> rejected() {
-        return where(reply -> reply.result() == Reply.Result.REJECTED);
+        return where(reply -> reply.result() == MemberReply.Result.REJECTED);
     }
 
-    Replies updatedBy(Replies later) {
-        SortedMap<Integer, Reply> all = new TreeMap<>(byNode);
+    MemberReplies updatedBy(MemberReplies later) {
+        SortedMap<Integer, MemberReply> all = new TreeMap<>(byNode);
         all.putAll(later.byNode());
-        return new Replies(revision, all);
+        return new MemberReplies(revision, all);
     }
 
     /** Returns each distinct message of these nodes, prefixed with the names of the nodes that sent it. */

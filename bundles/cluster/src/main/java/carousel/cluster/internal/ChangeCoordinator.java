@@ -8,24 +8,24 @@ import java.util.random.RandomGenerator;
 /**
  * Leads a change through its steps, and finishes the changes that other nodes left. Use it from one thread at a time.
  */
-final class Coordinator {
+final class ChangeCoordinator {
     /** Computes the desired state from the current one. */
     interface Edit {
         Revision apply(Revision base) throws ClusterException;
     }
 
-    private final Participant local;
+    private final ChangeParticipant local;
     private final Network network;
-    private final Host host;
+    private final NodeRuntime host;
     private final RandomGenerator random;
-    private final Agreement agreement;
+    private final RevisionAgreement agreement;
 
-    Coordinator(Participant local, Network network, Host host, RandomGenerator random) {
+    ChangeCoordinator(ChangeParticipant local, Network network, NodeRuntime host, RandomGenerator random) {
         this.local = local;
         this.network = network;
         this.host = host;
         this.random = random;
-        agreement = new Agreement(local, network);
+        agreement = new RevisionAgreement(local, network);
     }
 
     /**
@@ -33,8 +33,8 @@ final class Coordinator {
      *
      * @return the members' status before the last two steps
      */
-    Replies recover() throws ClusterException {
-        Replies status = agreement.synchronise();
+    MemberReplies recover() throws ClusterException {
+        MemberReplies status = agreement.synchronise();
         Revision base = status.revision();
         Revision pending = local.state().vote().accepted();
         if (pending != null && pending.sequence() == base.sequence() + 1) {
@@ -43,20 +43,20 @@ final class Coordinator {
                 && base.voterIds().stream()
                                 .filter(host.ring().members()::contains)
                                 .count()
-                        >= Agreement.majority(base)) {
+                        >= RevisionAgreement.majority(base)) {
             change(current -> Edits.promote(current, local.nodeId()), ChangeOptions.NONE, line -> {});
         }
         return status;
     }
 
-    private void finish(Replies status, Revision decided) throws ClusterException {
-        agreement.send(Request.Kind.COMMIT, decided, status.succeeded());
+    private void finish(MemberReplies status, Revision decided) throws ClusterException {
+        agreement.send(MemberRequest.Kind.COMMIT, decided, status.succeeded());
         agreement.synchronise();
     }
 
     /** Makes a change on all nodes, and returns the resulting revision. */
     Revision change(Edit edit, ChangeOptions options, Consumer<String> output) throws ClusterException {
-        Replies status = agreement.synchronise();
+        MemberReplies status = agreement.synchronise();
         Revision base = status.revision();
         Revision edited = edit.apply(base);
         boolean isClean = status.where(reply -> reply.isOk()
@@ -64,7 +64,7 @@ final class Coordinator {
                                 || !reply.isUpToDate(base)
                                 || reply.progress().acceptedBallot() != 0))
                 .isEmpty();
-        if (edited.equals(base) && isClean && status.succeeded().size() >= Agreement.majority(base)) {
+        if (edited.equals(base) && isClean && status.succeeded().size() >= RevisionAgreement.majority(base)) {
             output.accept("The cluster already has this configuration (config_version "
                     + base.text().version() + ").");
             return base;
@@ -103,10 +103,10 @@ final class Coordinator {
 
     private void validate(Preflight change, Consumer<String> output) throws ClusterException {
         Revision base = change.status().revision();
-        Replies replies = network.call(
+        MemberReplies replies = network.call(
                 base,
                 change.participants(),
-                new Request(Request.Kind.VALIDATE, base.sequence(), 0, change.next(), change.options()));
+                new MemberRequest(MemberRequest.Kind.VALIDATE, base.sequence(), 0, change.next(), change.options()));
         if (!replies.failed().isEmpty()) {
             throw new ClusterException("The change was rejected. Nothing was changed." + replies.failures());
         }
@@ -119,7 +119,7 @@ final class Coordinator {
         Revision next = change.next();
         // A removed node may already have stopped, and a promotion would only be attempted again.
         boolean isReversible = change.removed().isEmpty() && next.voterIds().equals(base.voterIds());
-        Replies replies = agreement.send(Request.Kind.COMMIT, next, change.participants());
+        MemberReplies replies = agreement.send(MemberRequest.Kind.COMMIT, next, change.participants());
         replies.messages(replies.succeeded()).forEach(output);
         if (!replies.succeeded().isEmpty() && (replies.rejected().isEmpty() || !isReversible)) {
             retire(change, output);
@@ -150,13 +150,13 @@ final class Coordinator {
     }
 
     /** Reloads this node first. For a key change, that reloads the whole ring, and the others only confirm it. */
-    private Replies activate(Replies committed) {
+    private MemberReplies activate(MemberReplies committed) {
         List<Integer> nodes = committed.succeeded();
         agreement.send(
-                Request.Kind.ACTIVATE,
+                MemberRequest.Kind.ACTIVATE,
                 committed.revision(),
                 nodes.stream().filter(id -> id == local.nodeId()).toList());
-        return committed.updatedBy(agreement.send(Request.Kind.ACTIVATE, committed.revision(), nodes));
+        return committed.updatedBy(agreement.send(MemberRequest.Kind.ACTIVATE, committed.revision(), nodes));
     }
 
     private void retire(Preflight change, Consumer<String> output) {
@@ -164,7 +164,7 @@ final class Coordinator {
         List<Integer> running = change.removed().stream()
                 .filter(change.status().succeeded()::contains)
                 .toList();
-        Replies replies = agreement.send(Request.Kind.RETIRE, base, running);
+        MemberReplies replies = agreement.send(MemberRequest.Kind.RETIRE, base, running);
         replies.messages(replies.rejected()).forEach(warning -> output.accept("Warning from " + warning));
         for (int id : change.removed()) {
             output.accept(
@@ -180,15 +180,15 @@ final class Coordinator {
     }
 
     /** Restores the previous content as a new revision, because a decided revision cannot be withdrawn. */
-    private ClusterException rollBack(Revision previous, Replies failure) {
+    private ClusterException rollBack(Revision previous, MemberReplies failure) {
         Revision failed = failure.revision();
         String obstacle = "Another change was applied in the meantime.";
         try {
             Revision restored = successor(failed, previous);
-            Replies status =
-                    agreement.send(Request.Kind.STATUS, failed, failure.byNode().keySet());
+            MemberReplies status =
+                    agreement.send(MemberRequest.Kind.STATUS, failed, failure.byNode().keySet());
             Revision decided = agreement.decide(status, restored, false);
-            activate(agreement.send(Request.Kind.COMMIT, decided, status.succeeded()));
+            activate(agreement.send(MemberRequest.Kind.COMMIT, decided, status.succeeded()));
             if (decided.equals(restored)) {
                 return new ClusterException(
                         "The change failed and was rolled back. The previous configuration is now config_version "

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The file operations of a member. Each failure names its file. The simulation injects faults and crashes here. */
-interface Disk {
+interface MemberDisk {
     /** Returns the content of a file, or null if it does not exist. */
     @Nullable
     Bytes read(Path file) throws ClusterException;

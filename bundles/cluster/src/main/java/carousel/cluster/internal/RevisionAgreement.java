@@ -12,24 +12,24 @@ import java.util.stream.Stream;
  * Decides revisions and distributes them. Each revision is one instance of single-decree Paxos among the voters of its
  * predecessor. Any node can therefore finish a change whose initiator has died. Use it from one thread at a time.
  */
-final class Agreement {
+final class RevisionAgreement {
     private static final int NODE_ID_BITS = 16;
     private static final int MAX_BALLOTS = 3;
 
-    private final Participant local;
+    private final ChangeParticipant local;
     private final Network network;
 
-    Agreement(Participant local, Network network) {
+    RevisionAgreement(ChangeParticipant local, Network network) {
         this.local = local;
         this.network = network;
     }
 
     /** Queries all members and stores the newest revision that any of them has. Retires this node if it was removed. */
-    private Replies fetch() throws ClusterException {
+    private MemberReplies fetch() throws ClusterException {
         while (true) {
             Revision own = local.committed();
-            Replies replies = network.call(own, own.memberIds(), Request.of(Request.Kind.STATUS, own));
-            if (!replies.where(reply -> reply.result() == Reply.Result.UNKNOWN_SENDER
+            MemberReplies replies = network.call(own, own.memberIds(), MemberRequest.of(MemberRequest.Kind.STATUS, own));
+            if (!replies.where(reply -> reply.result() == MemberReply.Result.UNKNOWN_SENDER
                             && reply.progress().sequence() >= own.sequence())
                     .isEmpty()) {
                 local.retire();
@@ -49,29 +49,29 @@ final class Agreement {
     }
 
     /** Brings all reachable members to the newest decided revision, and returns their status. */
-    Replies synchronise() throws ClusterException {
-        Replies status = fetch();
+    MemberReplies synchronise() throws ClusterException {
+        MemberReplies status = fetch();
         Revision newest = status.revision();
         List<Integer> outdated = status.where(reply -> reply.isOk() && !reply.isUpToDate(newest));
         if (outdated.isEmpty()) {
             return status;
         }
         // All files are written before the first reload, because a key change reloads the whole ring.
-        Replies activated = send(
-                Request.Kind.ACTIVATE,
+        MemberReplies activated = send(
+                MemberRequest.Kind.ACTIVATE,
                 newest,
-                send(Request.Kind.COMMIT, newest, outdated).succeeded());
-        SortedMap<Integer, Reply> repaired = new TreeMap<>(activated.byNode());
+                send(MemberRequest.Kind.COMMIT, newest, outdated).succeeded());
+        SortedMap<Integer, MemberReply> repaired = new TreeMap<>(activated.byNode());
         repaired.values().removeIf(reply -> !reply.isOk());
-        return status.updatedBy(new Replies(newest, repaired));
+        return status.updatedBy(new MemberReplies(newest, repaired));
     }
 
     /** Sends a request about a decided revision to those of the nodes that are its members. */
-    Replies send(Request.Kind kind, Revision revision, Collection<Integer> nodeIds) {
+    MemberReplies send(MemberRequest.Kind kind, Revision revision, Collection<Integer> nodeIds) {
         return network.call(
                 revision,
                 revision.memberIds().stream().filter(nodeIds::contains).toList(),
-                Request.of(kind, revision));
+                MemberRequest.of(kind, revision));
     }
 
     static int majority(Revision revision) {
@@ -85,24 +85,24 @@ final class Agreement {
      *     voters. That is safe only if the other nodes are down
      * @return the decided revision, which is another one if an earlier proposal may already have been decided
      */
-    Revision decide(Replies status, Revision proposal, boolean isForced) throws ClusterException {
+    Revision decide(MemberReplies status, Revision proposal, boolean isForced) throws ClusterException {
         Revision base = status.revision();
         List<Integer> voters = (isForced ? proposal : base)
                 .voterIds().stream().filter(status.succeeded()::contains).toList();
         int needed = isForced ? proposal.voterIds().size() : majority(base);
         boolean isProposed = false;
-        Replies last = status;
+        MemberReplies last = status;
         for (int attempt = 0; attempt < MAX_BALLOTS; attempt++) {
             long ballot = nextBallot(last);
             last = network.call(
-                    base, voters, new Request(Request.Kind.PREPARE, base.sequence(), ballot, null, ChangeOptions.NONE));
+                    base, voters, new MemberRequest(MemberRequest.Kind.PREPARE, base.sequence(), ballot, null, ChangeOptions.NONE));
             if (last.succeeded().size() >= needed) {
                 Revision value = isForced ? proposal : lastAccepted(last).orElse(proposal);
                 isProposed |= value.equals(proposal);
                 last = network.call(
                         base,
                         voters,
-                        new Request(Request.Kind.ACCEPT, base.sequence(), ballot, value, ChangeOptions.NONE));
+                        new MemberRequest(MemberRequest.Kind.ACCEPT, base.sequence(), ballot, value, ChangeOptions.NONE));
                 if (last.succeeded().size() >= needed) {
                     return value;
                 }
@@ -123,7 +123,7 @@ final class Agreement {
                         + last.failures());
     }
 
-    private long nextBallot(Replies replies) {
+    private long nextBallot(MemberReplies replies) {
         long highest = replies.byNode().values().stream()
                 .mapToLong(reply -> reply.progress().promised())
                 .max()
@@ -131,15 +131,15 @@ final class Agreement {
         return (((highest >>> NODE_ID_BITS) + 1) << NODE_ID_BITS) | local.nodeId();
     }
 
-    private static Optional<Revision> lastAccepted(Replies promises) {
+    private static Optional<Revision> lastAccepted(MemberReplies promises) {
         return promises.byNode().values().stream()
-                .filter(Reply::isOk)
+                .filter(MemberReply::isOk)
                 .max(Comparator.comparingLong(reply -> reply.progress().acceptedBallot()))
-                .map(Reply::revision);
+                .map(MemberReply::revision);
     }
 
     private Optional<Revision> decidedElsewhere(Revision base, List<Integer> voters) {
-        return send(Request.Kind.STATUS, base, voters).byNode().values().stream()
+        return send(MemberRequest.Kind.STATUS, base, voters).byNode().values().stream()
                 .flatMap(reply -> Stream.ofNullable(reply.revision()))
                 .filter(revision -> revision.sequence() == base.sequence() + 1)
                 .findFirst();

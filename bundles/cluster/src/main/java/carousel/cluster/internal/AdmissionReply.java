@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param revision the configuration with the new member, or null after an error
  * @param isPrivate whether the member's corosync.conf is hidden from other users, so that the copy must be too
  */
-record JoinReply(@Nullable Revision revision, boolean isPrivate, String error) implements Codec.Writer {
+record AdmissionReply(@Nullable Revision revision, boolean isPrivate, String error) implements ClusterCodec.Writer {
     @Override
     public void write(DataOutputStream out) throws IOException {
-        Codec.writeOptional(out, revision);
+        ClusterCodec.writeOptional(out, revision);
         out.writeBoolean(isPrivate);
-        Codec.writeBytes(out, Bytes.of(error));
+        ClusterCodec.writeBytes(out, Bytes.of(error));
     }
 
-    static JoinReply read(DataInputStream in) throws IOException {
-        return new JoinReply(Codec.readOptional(in, Revision::read), in.readBoolean(), Codec.readText(in));
+    static AdmissionReply read(DataInputStream in) throws IOException {
+        return new AdmissionReply(ClusterCodec.readOptional(in, Revision::read), in.readBoolean(), ClusterCodec.readText(in));
     }
 
     /** Returns the revision, or throws the member's error. */

@@ -6,15 +6,15 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's response to a {@link Request}.
+ * A member's response to a {@link MemberRequest}.
  *
  * @param text the reason for a failure; otherwise warnings, one per line
  */
-record Reply(
+record MemberReply(
         Result result,
         String text,
         Progress progress,
-        @Nullable Revision revision) implements Codec.Writer {
+        @Nullable Revision revision) implements ClusterCodec.Writer {
     enum Result {
         OK,
         REJECTED,
@@ -33,13 +33,13 @@ record Reply(
     record Progress(
             long sequence, long revisionId, long version, long promised, long acceptedBallot, boolean isActive) {}
 
-    static Reply unreachable(String reason) {
-        return new Reply(Result.UNREACHABLE, reason, new Progress(0, 0, 0, 0, 0, false), null);
+    static MemberReply unreachable(String reason) {
+        return new MemberReply(Result.UNREACHABLE, reason, new Progress(0, 0, 0, 0, 0, false), null);
     }
 
     /** Creates the response to an unauthenticated peer. It reveals only the sequence number. */
-    static Reply unknownSender(long sequence) {
-        return new Reply(
+    static MemberReply unknownSender(long sequence) {
+        return new MemberReply(
                 Result.UNKNOWN_SENDER, "It does not know this node.", new Progress(sequence, 0, 0, 0, 0, false), null);
     }
 
@@ -61,22 +61,22 @@ record Reply(
     @Override
     public void write(DataOutputStream out) throws IOException {
         out.writeUTF(result.name());
-        Codec.writeBytes(out, Bytes.of(text));
+        ClusterCodec.writeBytes(out, Bytes.of(text));
         out.writeLong(progress.sequence());
         out.writeLong(progress.revisionId());
         out.writeLong(progress.version());
         out.writeLong(progress.promised());
         out.writeLong(progress.acceptedBallot());
         out.writeBoolean(progress.isActive());
-        Codec.writeOptional(out, revision);
+        ClusterCodec.writeOptional(out, revision);
     }
 
-    static Reply read(DataInputStream in) throws IOException {
-        return new Reply(
-                Codec.readEnum(in, Result.class),
-                Codec.readText(in),
+    static MemberReply read(DataInputStream in) throws IOException {
+        return new MemberReply(
+                ClusterCodec.readEnum(in, Result.class),
+                ClusterCodec.readText(in),
                 new Progress(
                         in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean()),
-                Codec.readOptional(in, Revision::read));
+                ClusterCodec.readOptional(in, Revision::read));
     }
 }

@@ -7,31 +7,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Executes the members' requests on this node. It stores each promise and vote before it responds. Thread-safe. */
-final class Participant {
+final class ChangeParticipant {
     static final String CONCURRENT_CHANGE =
             "Another change is in progress, such as a join. Try again when it has finished.";
 
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
 
     private final NodeStore store;
-    private final Host host;
+    private final NodeRuntime host;
 
     // These fields are written with the lock held. Status requests read them without it, so a reload does not delay
     // them.
-    private volatile NodeState state;
+    private volatile MemberState state;
     private volatile long activeSequence;
     private volatile boolean isRetired;
 
     /** Why the last attempt to store, install or reload a decided revision failed, or an empty string. */
     private volatile String problem = "";
 
-    Participant(NodeStore store, NodeState state, Host host) {
+    ChangeParticipant(NodeStore store, MemberState state, NodeRuntime host) {
         this.store = store;
         this.state = state;
         this.host = host;
     }
 
-    NodeState state() {
+    MemberState state() {
         return state;
     }
 
@@ -52,33 +52,33 @@ final class Participant {
     }
 
     /** Executes a request of the peer that authenticated with this fingerprint. */
-    Reply handle(String fingerprint, Request request) {
+    MemberReply handle(String fingerprint, MemberRequest request) {
         // One snapshot serves the check and the status, so a node never receives a revision that has removed it.
-        NodeState snapshot = state;
+        MemberState snapshot = state;
         if (isRetired) {
-            return Reply.unreachable("It has been removed from the cluster.");
+            return MemberReply.unreachable("It has been removed from the cluster.");
         }
         if (!snapshot.committed().trusts(fingerprint)) {
-            return Reply.unknownSender(snapshot.committed().sequence());
+            return MemberReply.unknownSender(snapshot.committed().sequence());
         }
         try {
-            return request.kind() == Request.Kind.STATUS ? status(snapshot, request) : execute(fingerprint, request);
+            return request.kind() == MemberRequest.Kind.STATUS ? status(snapshot, request) : execute(fingerprint, request);
         } catch (ClusterException e) {
-            return new Reply(Reply.Result.REJECTED, e.reason(), progress(state), null);
+            return new MemberReply(MemberReply.Result.REJECTED, e.reason(), progress(state), null);
         }
     }
 
-    private Reply status(NodeState snapshot, Request request) throws ClusterException {
+    private MemberReply status(MemberState snapshot, MemberRequest request) throws ClusterException {
         String text = problem;
         if (text.isEmpty() && snapshot.isInstalled()) {
             String edits = String.join("\n", edits(snapshot, null));
             text = snapshot.equals(state) ? edits : ""; // A concurrent commit also changes the files.
         }
         Revision newer = snapshot.committed().sequence() > request.sequence() ? snapshot.committed() : null;
-        return new Reply(Reply.Result.OK, text, progress(snapshot), newer);
+        return new MemberReply(MemberReply.Result.OK, text, progress(snapshot), newer);
     }
 
-    private synchronized Reply execute(String fingerprint, Request request) throws ClusterException {
+    private synchronized MemberReply execute(String fingerprint, MemberRequest request) throws ClusterException {
         if (isRetired || !committed().trusts(fingerprint)) {
             throw new ClusterException(CONCURRENT_CHANGE);
         }
@@ -93,13 +93,13 @@ final class Participant {
             case STATUS -> {}
         }
         Revision accepted =
-                request.kind() == Request.Kind.PREPARE ? state.vote().accepted() : null;
-        return new Reply(Reply.Result.OK, String.join("\n", warnings), progress(state), accepted);
+                request.kind() == MemberRequest.Kind.PREPARE ? state.vote().accepted() : null;
+        return new MemberReply(MemberReply.Result.OK, String.join("\n", warnings), progress(state), accepted);
     }
 
-    private Reply.Progress progress(NodeState snapshot) {
+    private MemberReply.Progress progress(MemberState snapshot) {
         Revision revision = snapshot.committed();
-        return new Reply.Progress(
+        return new MemberReply.Progress(
                 revision.sequence(),
                 revision.id(),
                 revision.text().version(),
@@ -108,7 +108,7 @@ final class Participant {
                 activeSequence == revision.sequence());
     }
 
-    private List<String> validate(Request request) throws ClusterException {
+    private List<String> validate(MemberRequest request) throws ClusterException {
         checkCurrent(request, true);
         checkNotReassigned();
         Revision next = request.requiredRevision();
@@ -127,7 +127,7 @@ final class Participant {
     }
 
     /** Describes the edits by hand or by other tools that the next revision would discard. */
-    private List<String> edits(NodeState snapshot, @Nullable Revision next) throws ClusterException {
+    private List<String> edits(MemberState snapshot, @Nullable Revision next) throws ClusterException {
         List<String> edits = new ArrayList<>();
         if (store.isTextEdited(snapshot)
                 && (next == null
@@ -146,20 +146,20 @@ final class Participant {
         return edits;
     }
 
-    private void prepare(Request request) throws ClusterException {
-        NodeState.Vote vote = state.vote();
+    private void prepare(MemberRequest request) throws ClusterException {
+        MemberState.Vote vote = state.vote();
         // Rejecting an equal ballot keeps a restarted proposer from using it for a second proposal.
         checkCurrent(request, request.ballot() > vote.promised());
-        state = store.save(state.with(new NodeState.Vote(request.ballot(), vote.acceptedBallot(), vote.accepted())));
+        state = store.save(state.with(new MemberState.Vote(request.ballot(), vote.acceptedBallot(), vote.accepted())));
     }
 
-    private void accept(Request request) throws ClusterException {
+    private void accept(MemberRequest request) throws ClusterException {
         checkCurrent(request, request.ballot() >= state.vote().promised());
         state = store.save(
-                state.with(new NodeState.Vote(request.ballot(), request.ballot(), request.requiredRevision())));
+                state.with(new MemberState.Vote(request.ballot(), request.ballot(), request.requiredRevision())));
     }
 
-    private void checkCurrent(Request request, boolean isBallotCurrent) throws ClusterException {
+    private void checkCurrent(MemberRequest request, boolean isBallotCurrent) throws ClusterException {
         if (request.sequence() > committed().sequence() && !problem.isEmpty()) {
             throw new ClusterException(problem);
         }
@@ -186,7 +186,7 @@ final class Participant {
         List<String> notices = new ArrayList<>();
         try {
             if (revision.sequence() > committed().sequence()) {
-                state = store.save(new NodeState(state.local(), revision, NodeState.Vote.NONE, state.installed()));
+                state = store.save(new MemberState(state.local(), revision, MemberState.Vote.NONE, state.installed()));
             }
             if (!state.isInstalled()) {
                 checkNotReassigned();

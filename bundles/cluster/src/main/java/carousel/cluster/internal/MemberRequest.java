@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the number of the sender's committed revision
  * @param ballot the Paxos ballot of {@code PREPARE} and {@code ACCEPT}
  */
-record Request(
+record MemberRequest(
         Kind kind, long sequence, long ballot, @Nullable Revision revision, ChangeOptions options)
-        implements Codec.Writer {
+        implements ClusterCodec.Writer {
     /** The steps of a change, in their order. */
     enum Kind {
         /** Returns the receiver's state, and its committed revision if that is newer than the sender's. */
@@ -32,8 +32,8 @@ record Request(
         ACTIVATE
     }
 
-    static Request of(Kind kind, Revision committed) {
-        return new Request(kind, committed.sequence(), 0, kind == Kind.COMMIT ? committed : null, ChangeOptions.NONE);
+    static MemberRequest of(Kind kind, Revision committed) {
+        return new MemberRequest(kind, committed.sequence(), 0, kind == Kind.COMMIT ? committed : null, ChangeOptions.NONE);
     }
 
     Revision requiredRevision() throws ClusterException {
@@ -48,17 +48,17 @@ record Request(
         out.writeUTF(kind.name());
         out.writeLong(sequence);
         out.writeLong(ballot);
-        Codec.writeOptional(out, revision);
+        ClusterCodec.writeOptional(out, revision);
         out.writeBoolean(options.isForced());
         out.writeBoolean(options.overwrites());
     }
 
-    static Request read(DataInputStream in) throws IOException {
-        return new Request(
-                Codec.readEnum(in, Kind.class),
+    static MemberRequest read(DataInputStream in) throws IOException {
+        return new MemberRequest(
+                ClusterCodec.readEnum(in, Kind.class),
                 in.readLong(),
                 in.readLong(),
-                Codec.readOptional(in, Revision::read),
+                ClusterCodec.readOptional(in, Revision::read),
                 new ChangeOptions(false, in.readBoolean(), in.readBoolean()));
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 /** The running node, as the change protocol sees it. All methods may block. */
-interface Host {
+interface NodeRuntime {
     /** The current ring. It has no members while the node is not running. */
     record Ring(Set<Integer> members, boolean hasDeviceVote) {}
 

@@ -13,20 +13,20 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class CoordinatorTest {
+class ChangeCoordinatorTest {
     private static final ChangeOptions FORCE = new ChangeOptions(false, true, false);
 
     private final SimulatedCluster cluster;
     private final SimulatedCluster.Machine first;
     private final Revision before;
 
-    CoordinatorTest() throws ClusterException {
+    ChangeCoordinatorTest() throws ClusterException {
         cluster = new SimulatedCluster(3, 1);
         first = cluster.node(1);
         before = cluster.newest();
     }
 
-    private static Coordinator.Edit remove(String... names) {
+    private static ChangeCoordinator.Edit remove(String... names) {
         return base -> Edits.remove(base, List.of(names), 1);
     }
 
@@ -134,8 +134,8 @@ class CoordinatorTest {
         SimulatedCluster single = new SimulatedCluster(1, 1);
         single.node(1).change(base -> Edits.join(base, "n2", SimulatedCluster.addresses("n2"), "lost", Set.of(1)));
         assertEquals(
-                new Votes(1, 1, 1, 0),
-                Votes.of(single.newest().text(), single.node(1).host.ring()));
+                new ConfiguredVotes(1, 1, 1, 0),
+                ConfiguredVotes.of(single.newest().text(), single.node(1).host.ring()));
         single.node(1).change(single.rotateKey());
         single.join(single.node(1), "n2");
         assertEquals(List.of(1, 2), single.healAndCheck().voterIds());
@@ -166,8 +166,8 @@ class CoordinatorTest {
 
     @Test
     void doesNotDropAMemberThatAnotherToolAdded() {
-        Host withFourth = new SimulatedHost(first.store, () -> Set.of(1, 2, 3, 4));
-        Coordinator coordinator = new Coordinator(first.participant, first, withFourth, cluster.random);
+        NodeRuntime withFourth = new SimulatedNodeRuntime(first.store, () -> Set.of(1, 2, 3, 4));
+        ChangeCoordinator coordinator = new ChangeCoordinator(first.participant, first, withFourth, cluster.random);
         Failures.expect(
                 "node 4", () -> coordinator.change(setToken(1), new ChangeOptions(false, true, true), line -> {}));
     }
