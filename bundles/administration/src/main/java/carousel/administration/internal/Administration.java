@@ -46,7 +46,7 @@ public final class Administration implements ConfigurationListener {
 
     private final BundleContext context;
     private final BundleListener localBundles = this::bundleChanged;
-    private volatile @Nullable Participant participant;
+    private volatile @Nullable CatalogueReplica participant;
     private volatile @Nullable Initiator initiator;
     private volatile String disabledReason = "";
 
@@ -75,14 +75,14 @@ public final class Administration implements ConfigurationListener {
                     MessageCipher.read(settings.key()),
                     new SecureRandom());
             String state = context.getProperty("carousel.state");
-            Store store = new Store(
+            CatalogueStore store = new CatalogueStore(
                     state == null ? context.getDataFile("administration").toPath() : Path.of(state, "administration"));
-            Bundles bundles = new FrameworkBundles(
+            BundleRunner bundles = new FrameworkBundles(
                     context,
                     store,
                     signatures == null ? file -> "" : signatures,
                     bundle -> failure(components, bundle));
-            Participant started = new Participant(
+            CatalogueReplica started = new CatalogueReplica(
                     peers,
                     store,
                     bundles,
@@ -113,7 +113,7 @@ public final class Administration implements ConfigurationListener {
     @Deactivate
     void close() {
         context.removeBundleListener(localBundles);
-        Participant current = participant;
+        CatalogueReplica current = participant;
         if (current != null) {
             current.close();
         }
@@ -148,7 +148,7 @@ public final class Administration implements ConfigurationListener {
     }
 
     private void retry() {
-        Participant current = participant;
+        CatalogueReplica current = participant;
         if (current != null) {
             current.retry();
         }

@@ -42,7 +42,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     static final String GROUP = InternalGroup.ADMINISTRATION.groupName();
 
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
-    private static final Reply NODE_LEFT = Reply.failed("the node has left");
+    private static final PeerReply NODE_LEFT = PeerReply.failed("the node has left");
 
     private static final int CHALLENGE = 1;
     private static final int PROOF = 2;
@@ -55,7 +55,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
 
         void left(GroupMember peer);
 
-        void requested(GroupMember sender, Request request, Consumer<Reply> reply);
+        void requested(GroupMember sender, PeerRequest request, Consumer<PeerReply> reply);
     }
 
     /** Identifies a message uniquely, also across restarts. */
@@ -78,7 +78,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     private final Map<GroupMember, Long> challenged = new HashMap<>();
     private final SortedMap<GroupMember, Stamp> lastStamps = new TreeMap<>();
     private final Set<Integer> warnedNodes = new HashSet<>();
-    private final PendingRequests<GroupMember, Reply> requests = new PendingRequests<>(Runnable::run);
+    private final PendingRequests<GroupMember, PeerReply> requests = new PendingRequests<>(Runnable::run);
     private @Nullable CpgSession session;
     private @Nullable Listener listener;
     private @Nullable SendQueue sendQueue;
@@ -113,7 +113,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     }
 
     /** Sends a request without waiting for replies. */
-    void sendOneWay(Collection<GroupMember> receivers, Request request) {
+    void sendOneWay(Collection<GroupMember> receivers, PeerRequest request) {
         send(encode(receivers, request));
     }
 
@@ -121,9 +121,9 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
      * Sends a request and waits for the replies. A receiver that leaves or times out is reported as failed. The request
      * is sent even if the thread is interrupted.
      */
-    SortedMap<GroupMember, Reply> request(Collection<GroupMember> receivers, Request request, Duration timeout)
+    SortedMap<GroupMember, PeerReply> request(Collection<GroupMember> receivers, PeerRequest request, Duration timeout)
             throws InterruptedException {
-        PendingRequests<GroupMember, Reply>.Request pending;
+        PendingRequests<GroupMember, PeerReply>.Request pending;
         synchronized (this) {
             long number = send(encode(receivers, request)).number;
             pending = requests.open(number);
@@ -133,14 +133,14 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
             // Receivers that have not replied are reported as failed below.
             var unused = Futures.tryAwait(pending.result(), timeout);
         }
-        SortedMap<GroupMember, Reply> replies = new TreeMap<>(pending.responses());
-        Reply timedOut = Reply.failed("no reply within " + timeout.toSeconds() + " s");
+        SortedMap<GroupMember, PeerReply> replies = new TreeMap<>(pending.responses());
+        PeerReply timedOut = PeerReply.failed("no reply within " + timeout.toSeconds() + " s");
         pending.unanswered().forEach(peer -> replies.put(peer, timedOut));
         receivers.forEach(peer -> replies.putIfAbsent(peer, NODE_LEFT));
         return replies;
     }
 
-    private static Wire encode(Collection<GroupMember> receivers, Request request) {
+    private static Wire encode(Collection<GroupMember> receivers, PeerRequest request) {
         Wire names = new Wire();
         receivers.forEach(names::put);
         return request.write(new Wire().put(REQUEST).put(names.buffer()));
@@ -223,7 +223,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
             case REPLY -> {
                 Stamp request = Stamp.read(body);
                 if (admit(sender, stamp) && request.incarnation == incarnation) {
-                    requests.responded(request.number, sender, Reply.read(body));
+                    requests.responded(request.number, sender, PeerReply.read(body));
                 }
             }
             default -> LOG.debug("Ignoring a message of unknown type from member {}", sender);
@@ -241,11 +241,11 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     }
 
     private void requested(Listener receiver, GroupMember sender, Stamp stamp, ByteBuffer body) {
-        Consumer<Reply> respond = reply -> send(reply.write(stamp.write(new Wire().put(REPLY))));
+        Consumer<PeerReply> respond = reply -> send(reply.write(stamp.write(new Wire().put(REPLY))));
         try {
-            receiver.requested(sender, Request.read(body), respond);
+            receiver.requested(sender, PeerRequest.read(body), respond);
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            respond.accept(Reply.failed("the node cannot parse the request: " + e));
+            respond.accept(PeerReply.failed("the node cannot parse the request: " + e));
         }
     }
 

@@ -1,7 +1,7 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Deployed;
-import carousel.administration.internal.Entry.Setting;
+import carousel.administration.internal.CatalogueEntry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Setting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,13 +19,13 @@ final class Catalogue {
     /** The maximum encoded size of the catalogue, which must fit in one message. */
     static final int MAX_BYTES = 256 * 1024;
 
-    private final SortedMap<String, Entry> entries = new TreeMap<>();
+    private final SortedMap<String, CatalogueEntry> entries = new TreeMap<>();
 
     /** Adopts the entries that are newer than the known ones, and returns them. */
-    synchronized List<Entry> merge(List<? extends Entry> offered) {
-        List<Entry> adopted = new ArrayList<>();
-        for (Entry entry : offered) {
-            Entry known = entries.get(entry.subject());
+    synchronized List<CatalogueEntry> merge(List<? extends CatalogueEntry> offered) {
+        List<CatalogueEntry> adopted = new ArrayList<>();
+        for (CatalogueEntry entry : offered) {
+            CatalogueEntry known = entries.get(entry.subject());
             if (known == null || entry.revision().isAfter(known.revision())) {
                 entries.put(entry.subject(), entry);
                 adopted.add(entry);
@@ -35,19 +35,19 @@ final class Catalogue {
     }
 
     /** Returns all entries, including those that mark removals. */
-    synchronized List<Entry> entries() {
+    synchronized List<CatalogueEntry> entries() {
         return List.copyOf(entries.values());
     }
 
-    Catalogue with(List<? extends Entry> changes) {
+    Catalogue with(List<? extends CatalogueEntry> changes) {
         Catalogue copy = new Catalogue();
         copy.merge(entries());
         copy.merge(changes);
         return copy;
     }
 
-    void requireCapacity(List<? extends Entry> changes) throws AdministrationException {
-        int bytes = Entry.encode(with(changes).entries()).remaining();
+    void requireCapacity(List<? extends CatalogueEntry> changes) throws AdministrationException {
+        int bytes = CatalogueEntry.encode(with(changes).entries()).remaining();
         if (bytes > MAX_BYTES) {
             throw new AdministrationException("The shared settings and bundle names would take " + bytes
                     + " bytes, expected at most " + MAX_BYTES + ".");
@@ -93,7 +93,7 @@ final class Catalogue {
         return configurations;
     }
 
-    private <T extends Entry> Stream<T> present(Class<T> kind) {
+    private <T extends CatalogueEntry> Stream<T> present(Class<T> kind) {
         return entries().stream()
                 .filter(entry -> kind.isInstance(entry) && !entry.isRemoved())
                 .map(kind::cast);

@@ -1,6 +1,6 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Setting;
+import carousel.administration.internal.CatalogueEntry.Setting;
 import carousel.api.node.Node;
 import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
@@ -67,7 +67,7 @@ public final class ConfigCommand {
             throws CommandFailure, AdministrationException, InterruptedException {
         CommandLine arguments = CommandLine.parse(USAGE, commandLine);
         if (arguments.isHelp()) {
-            Report.print(System.out, USAGE);
+            ReplyPrinter.print(System.out, USAGE);
             return;
         }
         Initiator initiator = administration.initiator();
@@ -76,7 +76,7 @@ public final class ConfigCommand {
         String action = arguments.subcommand();
         if (action.equals("list")) {
             list(
-                    Report.of(node, arguments.isJson()),
+                    ReplyPrinter.of(node, arguments.isJson()),
                     initiator.catalogue().settings().stream()
                             .filter(setting ->
                                     !arguments.has(GROUP) || setting.group().equals(group))
@@ -86,10 +86,10 @@ public final class ConfigCommand {
         } else {
             String pid = pid(operands.get(0));
             List<String> rest = operands.subList(1, operands.size());
-            Outcome outcome = action.equals("set")
+            ChangeOutcome outcome = action.equals("set")
                     ? initiator.set(group, pid, properties(arguments, rest))
                     : initiator.unset(group, pid, rest);
-            Report.of(node, arguments.isJson())
+            ReplyPrinter.of(node, arguments.isJson())
                     .outcome(
                             pid + " of the group " + group,
                             "changed",
@@ -104,7 +104,7 @@ public final class ConfigCommand {
         }
         if (text.startsWith("~") || text.endsWith("~")) {
             throw new AdministrationException(
-                    "\"" + Report.printable(text) + "\" is not a valid PID, expected FACTORY~NAME");
+                    "\"" + ReplyPrinter.printable(text) + "\" is not a valid PID, expected FACTORY~NAME");
         }
         return Settings.name("PID", text);
     }
@@ -115,7 +115,7 @@ public final class ConfigCommand {
         for (String pair : pairs) {
             String[] keyAndValue = pair.split("=", 2);
             if (keyAndValue.length != 2) {
-                throw arguments.usageError("expected KEY=VALUE, not \"" + Report.printable(pair) + "\"");
+                throw arguments.usageError("expected KEY=VALUE, not \"" + ReplyPrinter.printable(pair) + "\"");
             }
             String key = Settings.name("key", keyAndValue[0]);
             if (RESERVED.contains(key.toLowerCase(Locale.ROOT))) {
@@ -126,7 +126,7 @@ public final class ConfigCommand {
         return properties;
     }
 
-    private static void list(Report report, List<Setting> settings) {
+    private static void list(ReplyPrinter report, List<Setting> settings) {
         List<JsonObject> objects = new ArrayList<>();
         for (Setting setting : settings) {
             String value = Objects.requireNonNull(setting.value());

@@ -1,6 +1,6 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.api.cpg.GroupMember;
 import carousel.api.node.Node;
 import carousel.text.Json.JsonObject;
@@ -70,11 +70,11 @@ public final class DeployCommands {
             throws CommandFailure, AdministrationException, InterruptedException {
         CommandLine arguments = CommandLine.parse(DEPLOY, commandLine);
         if (arguments.isHelp()) {
-            Report.print(System.out, DEPLOY);
+            ReplyPrinter.print(System.out, DEPLOY);
             return;
         }
         Initiator initiator = administration.initiator();
-        Report report = Report.of(node, arguments.isJson());
+        ReplyPrinter report = ReplyPrinter.of(node, arguments.isJson());
         if (arguments.operands().isEmpty()) {
             list(initiator, report);
             return;
@@ -82,9 +82,9 @@ public final class DeployCommands {
         Path workingDirectory = CallerDirectory.of(session::get).toAbsolutePath();
         BundleFile file =
                 BundleFile.read(workingDirectory.resolve(arguments.operands().get(0)));
-        Outcome outcome = initiator.deploy(file, member -> report.line(member, "started"));
+        ChangeOutcome outcome = initiator.deploy(file, member -> report.line(member, "started"));
         // Create a new report, because the ring membership may have changed during the deployment.
-        Report.of(node, arguments.isJson())
+        ReplyPrinter.of(node, arguments.isJson())
                 .outcome(
                         file.name() + " " + file.version(),
                         "deployed",
@@ -97,19 +97,19 @@ public final class DeployCommands {
             throws CommandFailure, AdministrationException, InterruptedException {
         CommandLine arguments = CommandLine.parse(UNDEPLOY, commandLine);
         if (arguments.isHelp()) {
-            Report.print(System.out, UNDEPLOY);
+            ReplyPrinter.print(System.out, UNDEPLOY);
             return;
         }
         String name = arguments.operands().get(0);
-        Report report = Report.of(node, arguments.isJson());
-        Outcome outcome = administration.initiator().undeploy(name, member -> report.line(member, "removed"));
-        Report.of(node, arguments.isJson()).outcome(name, "undeployed", new JsonObject().with("bundle", name), outcome);
+        ReplyPrinter report = ReplyPrinter.of(node, arguments.isJson());
+        ChangeOutcome outcome = administration.initiator().undeploy(name, member -> report.line(member, "removed"));
+        ReplyPrinter.of(node, arguments.isJson()).outcome(name, "undeployed", new JsonObject().with("bundle", name), outcome);
     }
 
-    private static void list(Initiator initiator, Report report) throws AdministrationException, InterruptedException {
+    private static void list(Initiator initiator, ReplyPrinter report) throws AdministrationException, InterruptedException {
         List<JsonObject> bundles = new ArrayList<>();
         for (Deployed bundle : initiator.catalogue().bundles()) {
-            Map<GroupMember, Reply> replies = initiator.inspect(bundle.name());
+            Map<GroupMember, PeerReply> replies = initiator.inspect(bundle.name());
             report.line(bundle.name() + " " + bundle.version());
             replies.forEach((member, reply) -> report.line(
                     "  " + report.names().name(member.nodeId()) + ": " + (reply.isDone() ? "runs" : reply.problem())));

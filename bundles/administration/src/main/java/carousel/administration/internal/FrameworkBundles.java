@@ -1,6 +1,6 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Deployed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -27,12 +27,12 @@ import org.osgi.framework.wiring.FrameworkWiring;
  * Installs deployed bundles in the OSGi framework. A bundle's location contains its jar's digest, so the framework
  * itself records which jar is running.
  */
-final class FrameworkBundles implements Bundles {
+final class FrameworkBundles implements BundleRunner {
     private static final String SCHEME = "cluster:";
 
     private final BundleContext context;
     private final FrameworkWiring wiring;
-    private final Store store;
+    private final CatalogueStore store;
     private final UnaryOperator<String> signatures;
     private final Function<Bundle, Optional<String>> componentFailure;
 
@@ -42,7 +42,7 @@ final class FrameworkBundles implements Bundles {
     /** @param signatures returns why a jar's signature is rejected, or an empty string if the jar may run */
     FrameworkBundles(
             BundleContext context,
-            Store store,
+            CatalogueStore store,
             UnaryOperator<String> signatures,
             Function<Bundle, Optional<String>> componentFailure) {
         this.context = context;

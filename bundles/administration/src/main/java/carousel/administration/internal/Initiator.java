@@ -1,7 +1,7 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Deployed;
-import carousel.administration.internal.Entry.Setting;
+import carousel.administration.internal.CatalogueEntry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Setting;
 import carousel.api.cpg.GroupMember;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -53,7 +53,7 @@ final class Initiator {
         return nodes;
     }
 
-    Outcome deploy(BundleFile file, Consumer<GroupMember> progress)
+    ChangeOutcome deploy(BundleFile file, Consumer<GroupMember> progress)
             throws AdministrationException, InterruptedException {
         Deployed change = new Deployed(
                 nextRevision(), file.name(), file.version(), BundleFile.digest(Wire.array(file.content())));
@@ -61,8 +61,8 @@ final class Initiator {
         return new Rollout(peers, nodes(), stepTimeout, change).run(file.content(), isQuorate, progress);
     }
 
-    Outcome undeploy(String name, Consumer<GroupMember> progress) throws AdministrationException, InterruptedException {
-        Revision revision = nextRevision();
+    ChangeOutcome undeploy(String name, Consumer<GroupMember> progress) throws AdministrationException, InterruptedException {
+        EntryRevision revision = nextRevision();
         Deployed present = catalogue
                 .bundle(name)
                 .orElseThrow(() -> new AdministrationException(
@@ -71,13 +71,13 @@ final class Initiator {
                 .run(ByteBuffer.allocate(0), isQuorate, progress);
     }
 
-    SortedMap<GroupMember, Reply> inspect(String name) throws AdministrationException, InterruptedException {
-        return peers.request(nodes(), new Request.Inspect(name), stepTimeout);
+    SortedMap<GroupMember, PeerReply> inspect(String name) throws AdministrationException, InterruptedException {
+        return peers.request(nodes(), new PeerRequest.Inspect(name), stepTimeout);
     }
 
-    Outcome set(String group, String pid, Map<String, String> properties)
+    ChangeOutcome set(String group, String pid, Map<String, String> properties)
             throws AdministrationException, InterruptedException {
-        Revision revision = nextRevision();
+        EntryRevision revision = nextRevision();
         List<Setting> changes = new ArrayList<>();
         properties.forEach((key, value) -> changes.add(new Setting(revision, group, pid, key, value)));
         catalogue.requireCapacity(changes);
@@ -85,8 +85,8 @@ final class Initiator {
     }
 
     /** Removes the given keys from a configuration, or all of its keys if the list is empty. */
-    Outcome unset(String group, String pid, List<String> keys) throws AdministrationException, InterruptedException {
-        Revision revision = nextRevision();
+    ChangeOutcome unset(String group, String pid, List<String> keys) throws AdministrationException, InterruptedException {
+        EntryRevision revision = nextRevision();
         Map<String, String> present = catalogue.configurations(List.of(group)).get(pid);
         if (present == null) {
             throw new AdministrationException("The group " + group + " has no configuration " + pid + ".");
@@ -102,31 +102,31 @@ final class Initiator {
         return adopt(changes);
     }
 
-    SortedMap<GroupMember, Reply> run(List<GroupMember> nodes, String line, int timeoutSeconds)
+    SortedMap<GroupMember, PeerReply> run(List<GroupMember> nodes, String line, int timeoutSeconds)
             throws InterruptedException {
         long number = commandNumbers.incrementAndGet();
         try {
             return peers.request(
                     nodes,
-                    new Request.Run(number, line, timeoutSeconds),
+                    new PeerRequest.Run(number, line, timeoutSeconds),
                     Duration.ofSeconds((long) timeoutSeconds + TRANSIT_SECONDS));
         } catch (InterruptedException e) {
-            peers.sendOneWay(nodes, new Request.Cancel(number));
+            peers.sendOneWay(nodes, new PeerRequest.Cancel(number));
             throw e;
         }
     }
 
-    private Outcome adopt(List<Setting> changes) throws AdministrationException, InterruptedException {
-        return new Outcome(true, peers.request(nodes(), new Request.Adopt(changes), stepTimeout));
+    private ChangeOutcome adopt(List<Setting> changes) throws AdministrationException, InterruptedException {
+        return new ChangeOutcome(true, peers.request(nodes(), new PeerRequest.Adopt(changes), stepTimeout));
     }
 
     /**
      * Returns a revision later than any that the peers know, so that the change wins even if this node's clock is
      * wrong.
      */
-    private Revision nextRevision() throws AdministrationException, InterruptedException {
-        long latestMillis = peers.request(nodes(), new Request.Latest(), stepTimeout).values().stream()
-                .filter(Reply::isDone)
+    private EntryRevision nextRevision() throws AdministrationException, InterruptedException {
+        long latestMillis = peers.request(nodes(), new PeerRequest.Latest(), stepTimeout).values().stream()
+                .filter(PeerReply::isDone)
                 .mapToLong(reply -> reply.content().getLong(0))
                 .max()
                 .orElse(0);
@@ -134,7 +134,7 @@ final class Initiator {
             throw new AdministrationException("This node has no quorum, so nothing was changed.");
         }
         long minMillis = Math.max(clockMillis.getAsLong(), latestMillis + 1);
-        return new Revision(revisionMillis.updateAndGet(last -> Math.max(last + 1, minMillis)), self().nodeId());
+        return new EntryRevision(revisionMillis.updateAndGet(last -> Math.max(last + 1, minMillis)), self().nodeId());
     }
 
     private GroupMember self() throws AdministrationException {

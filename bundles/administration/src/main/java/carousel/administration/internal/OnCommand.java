@@ -53,17 +53,17 @@ public final class OnCommand {
             throws CommandFailure, AdministrationException, InterruptedException {
         CommandLine arguments = CommandLine.parse(USAGE, commandLine);
         if (arguments.isHelp()) {
-            Report.print(System.out, USAGE);
+            ReplyPrinter.print(System.out, USAGE);
             return;
         }
         String line = line(arguments);
         int timeoutSeconds = (int) arguments.number("--timeout", 1, MAX_TIMEOUT_SECONDS, 30);
         Initiator initiator = administration.initiator();
-        Report report = Report.of(node, arguments.isJson());
+        ReplyPrinter report = ReplyPrinter.of(node, arguments.isJson());
         String choice = arguments.operands().get(0);
         boolean isAll = choice.equals("all");
         List<GroupMember> nodes = isAll ? initiator.nodes() : report.names().choose(choice, initiator.nodes());
-        Map<GroupMember, Reply> replies = initiator.run(nodes, line, timeoutSeconds);
+        Map<GroupMember, PeerReply> replies = initiator.run(nodes, line, timeoutSeconds);
 
         List<JsonObject> results = new ArrayList<>();
         replies.forEach((member, reply) -> {

@@ -48,9 +48,9 @@ final class RemoteCommands {
         this.processor = processor;
     }
 
-    void run(GroupMember sender, Request.Run request, Consumer<Reply> reply) {
+    void run(GroupMember sender, PeerRequest.Run request, Consumer<PeerReply> reply) {
         if (running.size() >= MAX_RUNNING) {
-            reply.accept(Reply.failed(MAX_RUNNING + " commands are already running on this node; try again later"));
+            reply.accept(PeerReply.failed(MAX_RUNNING + " commands are already running on this node; try again later"));
             return;
         }
         LOG.info("Member {} runs: {}", sender, withoutArguments(request.line()));
@@ -67,7 +67,7 @@ final class RemoteCommands {
                 exit.completeOnTimeout(timedOut, request.timeoutSeconds(), TimeUnit.SECONDS)
                         .thenAcceptAsync(end -> {
                             running.remove(line);
-                            reply.accept(new Reply(
+                            reply.accept(new PeerReply(
                                     end.status,
                                     ByteBuffer.wrap(output.bytes.toByteArray()),
                                     errors.bytes.toString(StandardCharsets.UTF_8) + end.message));

@@ -1,6 +1,6 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.api.cpg.GroupMember;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -17,7 +17,7 @@ final class Rollout {
     private final Duration stepTimeout;
     private final Deployed change;
     private final List<GroupMember> nodes;
-    private final SortedMap<GroupMember, Reply> replies = new TreeMap<>();
+    private final SortedMap<GroupMember, PeerReply> replies = new TreeMap<>();
 
     Rollout(AuthenticatedPeers peers, List<GroupMember> nodes, Duration stepTimeout, Deployed change) {
         this.peers = peers;
@@ -27,39 +27,39 @@ final class Rollout {
     }
 
     /** Runs the rollout, and calls {@code progress} for each node that has applied the change. */
-    Outcome run(ByteBuffer jar, BooleanSupplier isQuorate, Consumer<GroupMember> progress) throws InterruptedException {
-        Request end = new Request.End(change.revision().millis());
+    ChangeOutcome run(ByteBuffer jar, BooleanSupplier isQuorate, Consumer<GroupMember> progress) throws InterruptedException {
+        PeerRequest end = new PeerRequest.End(change.revision().millis());
         boolean isAdopted;
         try {
-            isAdopted = step(nodes, new Request.Begin(change))
+            isAdopted = step(nodes, new PeerRequest.Begin(change))
                     && (change.isRemoved() || sendAndCheck(jar))
                     && applyInTurn(progress)
                     && isStillQuorate(isQuorate);
             if (isAdopted) {
-                step(nodes, new Request.Adopt(List.of(change)));
+                step(nodes, new PeerRequest.Adopt(List.of(change)));
             }
         } catch (InterruptedException | RuntimeException e) {
             peers.sendOneWay(nodes, end);
             throw e;
         }
         step(nodes, end);
-        return new Outcome(isAdopted, replies);
+        return new ChangeOutcome(isAdopted, replies);
     }
 
     private boolean sendAndCheck(ByteBuffer jar) throws InterruptedException {
-        for (int offset = 0; offset < jar.limit(); offset += Store.CHUNK_BYTES) {
-            if (!step(nodes, new Request.Chunk(jar.slice(offset, Math.min(Store.CHUNK_BYTES, jar.limit() - offset))))) {
+        for (int offset = 0; offset < jar.limit(); offset += CatalogueStore.CHUNK_BYTES) {
+            if (!step(nodes, new PeerRequest.Chunk(jar.slice(offset, Math.min(CatalogueStore.CHUNK_BYTES, jar.limit() - offset))))) {
                 return false;
             }
         }
-        return step(nodes, new Request.Check());
+        return step(nodes, new PeerRequest.Check());
     }
 
     private boolean applyInTurn(Consumer<GroupMember> progress) throws InterruptedException {
         for (GroupMember node : nodes) {
             // The new bundle may crash a node that installed it earlier. So check after each installation that all
             // nodes still respond, and stop if one does not.
-            if (!step(List.of(node), new Request.Apply()) || !step(nodes, new Request.Latest())) {
+            if (!step(List.of(node), new PeerRequest.Apply()) || !step(nodes, new PeerRequest.Latest())) {
                 return false;
             }
             progress.accept(node);
@@ -75,20 +75,20 @@ final class Rollout {
         if (isQuorate.getAsBoolean()) {
             return true;
         }
-        replies.replaceAll((node, reply) -> Reply.failed("quorum was lost"));
+        replies.replaceAll((node, reply) -> PeerReply.failed("quorum was lost"));
         return false;
     }
 
-    private boolean step(List<GroupMember> recipients, Request request) throws InterruptedException {
+    private boolean step(List<GroupMember> recipients, PeerRequest request) throws InterruptedException {
         peers.request(recipients, request, stepTimeout)
                 .forEach((node, reply) -> replies.merge(node, reply, Rollout::both));
-        return replies.values().stream().allMatch(Reply::isDone);
+        return replies.values().stream().allMatch(PeerReply::isDone);
     }
 
-    private static Reply both(Reply earlier, Reply later) {
-        return Reply.ofProblems(Stream.of(earlier, later)
+    private static PeerReply both(PeerReply earlier, PeerReply later) {
+        return PeerReply.ofProblems(Stream.of(earlier, later)
                 .filter(reply -> !reply.isDone())
-                .map(Reply::problem)
+                .map(PeerReply::problem)
                 .distinct()
                 .toList());
     }

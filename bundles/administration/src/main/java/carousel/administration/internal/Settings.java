@@ -52,7 +52,7 @@ record Settings(Path key, List<String> groups) {
     /** Checks the name of a configuration group, of an OSGi configuration (PID) or of a key. */
     static String name(String kind, String text) throws AdministrationException {
         if (!text.matches("[\\w.$~-]{1,255}")) {
-            throw new AdministrationException("\"" + Report.printable(text) + "\" is not a valid " + kind
+            throw new AdministrationException("\"" + ReplyPrinter.printable(text) + "\" is not a valid " + kind
                     + ", expected 1 to 255 letters, digits and . _ - $ ~");
         }
         return text;

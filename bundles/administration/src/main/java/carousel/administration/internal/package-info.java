@@ -1,9 +1,10 @@
 /**
  * Cluster-wide bundle deployment, commands and configuration. An {@code Initiator} sends requests to the nodes that
- * have the administration key. On each, a {@code Participant} executes them and keeps the node in the state that the
+ * have the administration key. On each, a {@code CatalogueReplica} executes them and keeps the node in the state that the
  * {@code Catalogue} describes.
  */
 @NullMarked
 package carousel.administration.internal;
 
 import org.jspecify.annotations.NullMarked;
+

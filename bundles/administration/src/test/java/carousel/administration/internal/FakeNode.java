@@ -1,6 +1,6 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Deployed;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 
 /** The real protocol, store and shell, with notes in the place of a framework. */
-public final class FakeNode implements Bundles, Configurations {
+public final class FakeNode implements BundleRunner, Configurations {
     static final String KEY = "the key";
 
     final AuthenticatedPeers peers;
-    final Participant participant;
+    final CatalogueReplica participant;
     final Initiator initiator;
     final Semaphore hanging = new Semaphore(0);
     final Semaphore interrupted = new Semaphore(0);
@@ -32,7 +32,7 @@ public final class FakeNode implements Bundles, Configurations {
     volatile long clockMillis = 1000;
 
     private final int id;
-    private final Store store;
+    private final CatalogueStore store;
     private final List<String> events;
     private final CommandProcessorImpl shell = new CommandProcessorImpl();
 
@@ -40,13 +40,13 @@ public final class FakeNode implements Bundles, Configurations {
         this.id = id;
         this.events = events;
         isQuorate = () -> group.isInMajority(id);
-        store = new Store(directory);
+        store = new CatalogueStore(directory);
         List.of("note", "hang", "flood").forEach(command -> shell.addCommand("test", this, command));
         peers = new AuthenticatedPeers(
                 listener -> group.join(id, listener),
                 new MessageCipher(key.getBytes(StandardCharsets.UTF_8)),
                 new SecureRandom());
-        participant = new Participant(peers, store, this, this, new RemoteCommands(shell));
+        participant = new CatalogueReplica(peers, store, this, this, new RemoteCommands(shell));
         initiator = initiator(Duration.ofSeconds(30));
         participant.start();
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.administration.internal.Entry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Deployed;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +33,7 @@ import org.osgi.framework.launch.FrameworkFactory;
 class FrameworkBundlesTest {
     private final Set<String> unsigned = new HashSet<>();
     private Framework framework;
-    private Store store;
+    private CatalogueStore store;
     private FrameworkBundles bundles;
     private Deployed library;
 
@@ -45,7 +45,7 @@ class FrameworkBundlesTest {
                 .newFramework(Map.of(
                         Constants.FRAMEWORK_STORAGE, directory.resolve("cache").toString(), "felix.log.level", "0"));
         framework.start();
-        store = new Store(directory.resolve("state with blanks"));
+        store = new CatalogueStore(directory.resolve("state with blanks"));
         store.open();
         bundles = new FrameworkBundles(
                 framework.getBundleContext(),
@@ -120,6 +120,6 @@ class FrameworkBundlesTest {
                 .close();
         String digest = BundleFile.digest(jar.toByteArray());
         store.saveJar(digest, jar.toByteArray());
-        return new Deployed(new Revision(1, 1), name, "0.0.0", digest);
+        return new Deployed(new EntryRevision(1, 1), name, "0.0.0", digest);
     }
 }

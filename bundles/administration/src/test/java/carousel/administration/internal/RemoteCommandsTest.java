@@ -75,14 +75,14 @@ class RemoteCommandsTest extends ThreeNodes {
     @Test
     void limitsTimeAndOutput() throws Exception {
         assertEquals(124, onSecond("hang", 1).status());
-        Reply flood = onSecond("flood", 30);
+        PeerReply flood = onSecond("flood", 30);
         assertEquals(RemoteCommands.MAX_OUTPUT_BYTES, flood.content().remaining());
         assertFalse(flood.isDone());
     }
 
     @Test
     void limitsConcurrentCommandsAndCancelsThemWhenCallerLeaves() throws Exception {
-        List<Future<Reply>> lines = Stream.generate(() -> inBackground(() -> onSecond("hang", 3600)))
+        List<Future<PeerReply>> lines = Stream.generate(() -> inBackground(() -> onSecond("hang", 3600)))
                 .limit(RemoteCommands.MAX_RUNNING)
                 .toList();
         node(2).hanging.acquire(lines.size());
@@ -103,7 +103,7 @@ class RemoteCommandsTest extends ThreeNodes {
         assertTrue(onSecond("note back", 30).isDone());
     }
 
-    private Reply onSecond(String line, int timeoutSeconds) throws InterruptedException {
+    private PeerReply onSecond(String line, int timeoutSeconds) throws InterruptedException {
         return Objects.requireNonNull(
                 node(1).initiator.run(List.of(SECOND), line, timeoutSeconds).get(SECOND));
     }

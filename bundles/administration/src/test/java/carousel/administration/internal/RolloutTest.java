@@ -56,7 +56,7 @@ class RolloutTest extends ThreeNodes {
 
     @Test
     void rollsBackWhenInitiatorDies() throws Exception {
-        Future<Outcome> deployment = deployUntilNode2Starts(3);
+        Future<ChangeOutcome> deployment = deployUntilNode2Starts(3);
         node(3).close();
         mayStart.release();
         assertFalse(deployment.get().isAdopted());
@@ -66,7 +66,7 @@ class RolloutTest extends ThreeNodes {
 
     @Test
     void rollsBackWhenUpdatedNodeDies() throws Exception {
-        Future<Outcome> deployment = deployUntilNode2Starts(3);
+        Future<ChangeOutcome> deployment = deployUntilNode2Starts(3);
         node(1).close();
         mayStart.release();
         assertTakenBack(deployment.get(), "the node has left", "", "");
@@ -84,7 +84,7 @@ class RolloutTest extends ThreeNodes {
     @Test
     void timesOutOnHungNode() throws Exception {
         holdNode2();
-        Outcome outcome;
+        ChangeOutcome outcome;
         do {
             outcome = node(1).initiator(Duration.ofSeconds(1)).deploy(file("2"), member -> {});
         } while (!starting.tryAcquire()); // on a busy machine an earlier step may be the late one
@@ -96,7 +96,7 @@ class RolloutTest extends ThreeNodes {
 
     @Test
     void rejectsConcurrentChangeWithoutAffectingFirst() throws Exception {
-        Future<Outcome> first = inBackground(() -> node(1).initiator.deploy(file("2"), member -> pause()));
+        Future<ChangeOutcome> first = inBackground(() -> node(1).initiator.deploy(file("2"), member -> pause()));
         starting.acquire();
         for (int id : List.of(1, 2)) {
             assertEquals(
@@ -110,7 +110,7 @@ class RolloutTest extends ThreeNodes {
 
     @Test
     void requiresQuorumThroughout() throws Exception {
-        Outcome outcome = node(1).initiator.deploy(file("2"), member -> node(1).isQuorate = () -> false);
+        ChangeOutcome outcome = node(1).initiator.deploy(file("2"), member -> node(1).isQuorate = () -> false);
         assertTakenBack(outcome, "quorum was lost", "quorum was lost", "quorum was lost");
         assertThrows(AdministrationException.class, () -> deploy(1, "2"));
     }
@@ -123,7 +123,7 @@ class RolloutTest extends ThreeNodes {
 
     @Test
     void nodeJoiningDuringRolloutCatchesUp() throws Exception {
-        Future<Outcome> deployment = deployUntilNode2Starts(1);
+        Future<ChangeOutcome> deployment = deployUntilNode2Starts(1);
         start(4, FakeNode.KEY);
         awaitPeers(4, 4, 4, 4);
         mayStart.release();
@@ -188,15 +188,15 @@ class RolloutTest extends ThreeNodes {
 
     /** Of more than one piece. */
     private static BundleFile file(String version) {
-        return new BundleFile("orders", version, StandardCharsets.UTF_8.encode(version.repeat(Store.CHUNK_BYTES + 7)));
+        return new BundleFile("orders", version, StandardCharsets.UTF_8.encode(version.repeat(CatalogueStore.CHUNK_BYTES + 7)));
     }
 
     private Path jarOnNode2(String version) {
-        return new Store(directory.resolve("node2"))
+        return new CatalogueStore(directory.resolve("node2"))
                 .jar(BundleFile.digest(Wire.array(file(version).content())));
     }
 
-    private Outcome deploy(int initiator, String version) throws Exception {
+    private ChangeOutcome deploy(int initiator, String version) throws Exception {
         return node(initiator).initiator.deploy(file(version), member -> {});
     }
 
@@ -214,15 +214,15 @@ class RolloutTest extends ThreeNodes {
         };
     }
 
-    private Future<Outcome> deployUntilNode2Starts(int initiator) throws InterruptedException {
+    private Future<ChangeOutcome> deployUntilNode2Starts(int initiator) throws InterruptedException {
         holdNode2();
-        Future<Outcome> deployment = inBackground(() -> deploy(initiator, "2"));
+        Future<ChangeOutcome> deployment = inBackground(() -> deploy(initiator, "2"));
         starting.acquire();
         assertEquals("2", node(1).version());
         return deployment;
     }
 
-    private void assertTakenBack(Outcome outcome, String... problems) {
+    private void assertTakenBack(ChangeOutcome outcome, String... problems) {
         assertFalse(outcome.isAdopted());
         assertEquals(List.of(problems), problems(outcome.replies()));
         assertEquals(List.of("1", "1", "1"), ofEach(FakeNode::version));

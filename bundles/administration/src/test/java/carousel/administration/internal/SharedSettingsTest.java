@@ -62,7 +62,7 @@ class SharedSettingsTest extends ThreeNodes {
         assertEquals(
                 List.of(true, false, true),
                 set(1, Map.of("a", "1")).replies().values().stream()
-                        .map(Reply::isDone)
+                        .map(PeerReply::isDone)
                         .toList());
         awaitSettings("{a=1}", "{a=1}", "{a=1}");
     }
@@ -82,7 +82,7 @@ class SharedSettingsTest extends ThreeNodes {
                 .startsWith(file + " cannot be read"));
     }
 
-    private Outcome set(int initiator, Map<String, String> properties) throws Exception {
+    private ChangeOutcome set(int initiator, Map<String, String> properties) throws Exception {
         return node(initiator).initiator.set("all", "orders", properties);
     }
 

@@ -75,8 +75,8 @@ abstract class ThreeNodes {
         assertEquals(expected, found);
     }
 
-    static List<String> problems(Map<GroupMember, Reply> replies) {
-        return replies.values().stream().map(Reply::problem).toList();
+    static List<String> problems(Map<GroupMember, PeerReply> replies) {
+        return replies.values().stream().map(PeerReply::problem).toList();
     }
 
     static <T> Future<T> inBackground(Callable<T> work) {

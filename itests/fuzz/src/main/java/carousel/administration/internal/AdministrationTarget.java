@@ -65,14 +65,14 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
     }
 
     @Override
-    public void requested(GroupMember sender, Request request, Consumer<Reply> reply) {
+    public void requested(GroupMember sender, PeerRequest request, Consumer<PeerReply> reply) {
         requests++;
-        if (request instanceof Request.Adopt adopt) {
+        if (request instanceof PeerRequest.Adopt adopt) {
             var unused = catalogue.merge(adopt.entries());
         }
         Violation.require(
-                Request.read(request.write(new Wire()).buffer()).equals(request), "a request changes when encoded");
-        reply.accept(Reply.DONE);
+                PeerRequest.read(request.write(new Wire()).buffer()).equals(request), "a request changes when encoded");
+        reply.accept(PeerReply.DONE);
     }
 
     @Override
@@ -83,19 +83,19 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
 
     /** Returns well-formed inputs. */
     public static List<byte[]> seeds() {
-        Revision revision = new Revision(1000, 2);
-        Entry.Deployed bundle = new Entry.Deployed(revision, "shop", "1.0.0", "ab12");
-        Entry.Setting setting = new Entry.Setting(revision, "all", "shop", "port", "80");
+        EntryRevision revision = new EntryRevision(1000, 2);
+        CatalogueEntry.Deployed bundle = new CatalogueEntry.Deployed(revision, "shop", "1.0.0", "ab12");
+        CatalogueEntry.Setting setting = new CatalogueEntry.Setting(revision, "all", "shop", "port", "80");
         ByteBuffer receivers = new Wire().put(LoopbackGroup.SELF).buffer();
         Stream<Wire> requests = Stream.of(
-                        new Request.Begin(bundle),
-                        new Request.Chunk(ByteBuffer.allocate(8)),
-                        new Request.End(1000),
-                        new Request.Adopt(List.of(bundle, setting)),
-                        new Request.Fetch("ab12", 0),
-                        new Request.Run(1, "status", 10))
+                        new PeerRequest.Begin(bundle),
+                        new PeerRequest.Chunk(ByteBuffer.allocate(8)),
+                        new PeerRequest.End(1000),
+                        new PeerRequest.Adopt(List.of(bundle, setting)),
+                        new PeerRequest.Fetch("ab12", 0),
+                        new PeerRequest.Run(1, "status", 10))
                 .map(request -> request.write(new Wire().put(REQUEST).put(receivers)));
-        Wire reply = Reply.DONE.write(new Wire().put(REPLY).putLong(1).putLong(1));
+        Wire reply = PeerReply.DONE.write(new Wire().put(REPLY).putLong(1).putLong(1));
         return Stream.concat(requests, Stream.of(reply))
                 .map(body -> GroupInput.of(body.buffer()))
                 .toList();

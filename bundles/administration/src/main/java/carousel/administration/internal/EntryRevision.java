@@ -7,8 +7,8 @@ package carousel.administration.internal;
  *     of the other nodes
  * @param nodeId the node that started the change; it breaks ties
  */
-record Revision(long millis, int nodeId) {
-    boolean isAfter(Revision other) {
+record EntryRevision(long millis, int nodeId) {
+    boolean isAfter(EntryRevision other) {
         return millis == other.millis ? nodeId > other.nodeId : millis > other.millis;
     }
 }

@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
  * A deployed bundle or shared setting in the cluster-wide catalogue. Removing one leaves a tombstone entry; otherwise a
  * node that was offline during the removal would bring it back.
  */
-sealed interface Entry {
+sealed interface CatalogueEntry {
     /** Returns the entry's key. Among entries with the same subject, the latest revision wins. */
     String subject();
 
-    Revision revision();
+    EntryRevision revision();
 
     boolean isRemoved();
 
     Wire write(Wire wire);
 
     /** A bundle for all nodes. The digest identifies the jar, and is empty if the bundle is undeployed. */
-    record Deployed(Revision revision, String name, String version, String digest) implements Entry {
+    record Deployed(EntryRevision revision, String name, String version, String digest) implements CatalogueEntry {
         @Override
         public String subject() {
             return name;
@@ -39,11 +39,11 @@ sealed interface Entry {
 
     /** A configuration property for the nodes of a group. The value is null if the property is removed. */
     record Setting(
-            Revision revision,
+            EntryRevision revision,
             String group,
             String pid,
             String key,
-            @Nullable String value) implements Entry {
+            @Nullable String value) implements CatalogueEntry {
         /** Returns a subject that ignores the case of the property key, as Config Admin does. */
         @Override
         public String subject() {
@@ -62,15 +62,15 @@ sealed interface Entry {
         }
     }
 
-    static ByteBuffer encode(Collection<? extends Entry> entries) {
+    static ByteBuffer encode(Collection<? extends CatalogueEntry> entries) {
         Wire wire = new Wire();
         entries.forEach(entry -> entry.write(
                 wire.putLong(entry.revision().millis()).put(entry.revision().nodeId())));
         return wire.buffer();
     }
 
-    static Entry read(ByteBuffer bytes) {
-        Revision revision = new Revision(bytes.getLong(), bytes.getInt());
+    static CatalogueEntry read(ByteBuffer bytes) {
+        EntryRevision revision = new EntryRevision(bytes.getLong(), bytes.getInt());
         String kind = Wire.text(bytes);
         return switch (kind) {
             case "bundle" -> new Deployed(revision, Wire.text(bytes), Wire.text(bytes), Wire.text(bytes));

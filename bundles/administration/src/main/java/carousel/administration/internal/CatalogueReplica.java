@@ -1,7 +1,7 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Deployed;
-import carousel.administration.internal.Entry.Setting;
+import carousel.administration.internal.CatalogueEntry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Setting;
 import carousel.api.cpg.GroupMember;
 import carousel.api.process.DaemonThreads;
 import java.io.ByteArrayOutputStream;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * node crashes, the node returns to the catalogue's state. A peer receives the whole catalogue when it joins and every
  * change after that, so catalogues converge after a partition.
  */
-final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
+final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
     private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(20);
     private static final int CLOSE_SECONDS = 3;
@@ -40,8 +40,8 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
     private record Trial(GroupMember initiator, Deployed change, ByteArrayOutputStream jar) {}
 
     private final AuthenticatedPeers peers;
-    private final Store store;
-    private final Bundles bundles;
+    private final CatalogueStore store;
+    private final BundleRunner bundles;
     private final Configurations configurations;
     private final RemoteCommands commands;
     private final Catalogue catalogue = new Catalogue();
@@ -57,10 +57,10 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
     private Map<String, String> configurationProblems = Map.of();
     private boolean isSaved = true;
 
-    Participant(
+    CatalogueReplica(
             AuthenticatedPeers peers,
-            Store store,
-            Bundles bundles,
+            CatalogueStore store,
+            BundleRunner bundles,
             Configurations configurations,
             RemoteCommands commands) {
         this.peers = peers;
@@ -88,15 +88,15 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
     void retry() {
         submit(() -> {
             configure();
-            return bundleProblems.isEmpty() || trial != null ? Reply.DONE : runBundles();
+            return bundleProblems.isEmpty() || trial != null ? PeerReply.DONE : runBundles();
         });
     }
 
     @Override
     public void joined(GroupMember peer) {
         submit(() -> {
-            peers.sendOneWay(List.of(peer), new Request.Adopt(catalogue.entries()));
-            return Reply.DONE;
+            peers.sendOneWay(List.of(peer), new PeerRequest.Adopt(catalogue.entries()));
+            return PeerReply.DONE;
         });
         retry(); // the peer may have a jar that is missing here
     }
@@ -104,50 +104,50 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
     @Override
     public void left(GroupMember peer) {
         commands.cancelAll(peer);
-        submit(() -> trial != null && trial.initiator.equals(peer) ? end(trial) : Reply.DONE);
+        submit(() -> trial != null && trial.initiator.equals(peer) ? end(trial) : PeerReply.DONE);
     }
 
     @Override
-    public void requested(GroupMember sender, Request request, Consumer<Reply> reply) {
-        if (request instanceof Request.Run run) {
+    public void requested(GroupMember sender, PeerRequest request, Consumer<PeerReply> reply) {
+        if (request instanceof PeerRequest.Run run) {
             commands.run(sender, run, reply);
-        } else if (request instanceof Request.Cancel cancel) {
+        } else if (request instanceof PeerRequest.Cancel cancel) {
             commands.cancel(sender, cancel.number());
-        } else if (request instanceof Request.Fetch fetch) {
+        } else if (request instanceof PeerRequest.Fetch fetch) {
             // Do not use the worker thread: two nodes that fetch jars from each other would deadlock.
-            reply.accept(attempt(() -> Reply.of(store.readChunk(fetch.digest(), fetch.offset()))));
+            reply.accept(attempt(() -> PeerReply.of(store.readChunk(fetch.digest(), fetch.offset()))));
         } else {
             submit(() -> handle(sender, request), reply);
         }
     }
 
-    private Reply handle(GroupMember sender, Request request) throws AdministrationException, InterruptedException {
-        if (request instanceof Request.Latest) {
-            return Reply.of(new Wire().putLong(catalogue.latestMillis()).buffer());
-        } else if (request instanceof Request.Adopt adopt) {
+    private PeerReply handle(GroupMember sender, PeerRequest request) throws AdministrationException, InterruptedException {
+        if (request instanceof PeerRequest.Latest) {
+            return PeerReply.of(new Wire().putLong(catalogue.latestMillis()).buffer());
+        } else if (request instanceof PeerRequest.Adopt adopt) {
             return adopt(adopt.entries());
-        } else if (request instanceof Request.Inspect inspect) {
+        } else if (request instanceof PeerRequest.Inspect inspect) {
             return inspect(inspect.name());
-        } else if (request instanceof Request.Begin begin) {
+        } else if (request instanceof PeerRequest.Begin begin) {
             return begin(sender, begin.change());
         }
         Trial own = trial != null && trial.initiator.equals(sender) ? trial : null;
-        if (request instanceof Request.End end) {
-            return own != null && own.change.revision().millis() == end.revisionMillis() ? end(own) : Reply.DONE;
+        if (request instanceof PeerRequest.End end) {
+            return own != null && own.change.revision().millis() == end.revisionMillis() ? end(own) : PeerReply.DONE;
         } else if (own == null) {
             throw new AdministrationException("the node was disconnected during the change; run the command again");
-        } else if (request instanceof Request.Chunk chunk) {
+        } else if (request instanceof PeerRequest.Chunk chunk) {
             own.jar.writeBytes(Wire.array(chunk.bytes()));
-        } else if (request instanceof Request.Check) {
+        } else if (request instanceof PeerRequest.Check) {
             store.saveJar(own.change.digest(), own.jar.toByteArray());
             bundles.check(own.change);
-        } else if (request instanceof Request.Apply) {
+        } else if (request instanceof PeerRequest.Apply) {
             return apply(own.change);
         }
-        return Reply.DONE;
+        return PeerReply.DONE;
     }
 
-    private Reply begin(GroupMember initiator, Deployed change) throws AdministrationException {
+    private PeerReply begin(GroupMember initiator, Deployed change) throws AdministrationException {
         if (trial != null) {
             throw new AdministrationException("node " + Integer.toUnsignedString(trial.initiator.nodeId())
                     + " is changing " + trial.change.name() + "; try again when it has finished");
@@ -160,22 +160,22 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
                 change.isRemoved() ? "undeploys" : "deploys",
                 change.name(),
                 change.version());
-        return Reply.DONE;
+        return PeerReply.DONE;
     }
 
-    private Reply apply(Deployed change) throws AdministrationException, InterruptedException {
+    private PeerReply apply(Deployed change) throws AdministrationException, InterruptedException {
         if (!catalogue.with(List.of(change)).entries().contains(change)) {
             throw new AdministrationException("another command changed the deployment of this bundle in the meantime");
         }
         applied = List.of(change);
-        Reply others = runBundles();
+        PeerReply others = runBundles();
         if (bundleProblems.containsKey(change.name()) || !(change.isRemoved() || bundles.isRunning(change))) {
             throw new AdministrationException(bundleProblems.getOrDefault(change.name(), "it is stopped"));
         }
         return others;
     }
 
-    private Reply end(Trial ended) throws InterruptedException {
+    private PeerReply end(Trial ended) throws InterruptedException {
         if (!catalogue.entries().contains(ended.change)) {
             LOG.warn("Rolling back the change of bundle {}, because it was not committed", ended.change.name());
         }
@@ -184,8 +184,8 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         return runBundles();
     }
 
-    private Reply adopt(List<? extends Entry> entries) throws AdministrationException, InterruptedException {
-        List<Entry> adopted = catalogue.merge(entries);
+    private PeerReply adopt(List<? extends CatalogueEntry> entries) throws AdministrationException, InterruptedException {
+        List<CatalogueEntry> adopted = catalogue.merge(entries);
         try {
             if (!adopted.isEmpty() || !isSaved) {
                 save();
@@ -194,19 +194,19 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
             applyEntries(adopted); // even if saving failed: after a restart, peers resend the entries
         }
         Set<String> problems = new TreeSet<>();
-        for (Entry entry : entries) {
+        for (CatalogueEntry entry : entries) {
             if (entry instanceof Setting setting && configurationProblems.containsKey(setting.pid())) {
                 problems.add(configurationProblems.get(setting.pid()));
             }
         }
-        return Reply.ofProblems(problems);
+        return PeerReply.ofProblems(problems);
     }
 
-    private void applyEntries(List<Entry> adopted) throws InterruptedException {
+    private void applyEntries(List<CatalogueEntry> adopted) throws InterruptedException {
         if (adopted.isEmpty()) {
             return;
         }
-        peers.sendOneWay(peers.all(), new Request.Adopt(adopted));
+        peers.sendOneWay(peers.all(), new PeerRequest.Adopt(adopted));
         configure();
         if (adopted.stream().anyMatch(Deployed.class::isInstance)) {
             runBundles();
@@ -219,11 +219,11 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         isSaved = true;
     }
 
-    private Reply inspect(String name) {
+    private PeerReply inspect(String name) {
         boolean runs = catalogue.bundle(name).filter(bundles::isRunning).isPresent();
         return runs && !bundleProblems.containsKey(name)
-                ? Reply.DONE
-                : Reply.failed(bundleProblems.getOrDefault(name, "it is stopped"));
+                ? PeerReply.DONE
+                : PeerReply.failed(bundleProblems.getOrDefault(name, "it is stopped"));
     }
 
     private void configure() {
@@ -236,7 +236,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
      * Starts and stops bundles to match the deployed ones. Reports only new errors, so that a bundle that was already
      * failing does not cause the current change to be rolled back.
      */
-    private Reply runBundles() throws InterruptedException {
+    private PeerReply runBundles() throws InterruptedException {
         List<Deployed> wanted = catalogue.with(applied).bundles();
         // Delete unused jars first. This call may be rolling back a change that failed because the disk is full.
         if (trial == null && isSaved) {
@@ -255,7 +255,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         Map<String, String> before = bundleProblems;
         bundleProblems = new TreeMap<>(bundles.run(wanted));
         bundleProblems.putAll(missing);
-        return Reply.ofProblems(logNew(before, bundleProblems));
+        return PeerReply.ofProblems(logNew(before, bundleProblems));
     }
 
     private static List<String> logNew(Map<String, String> before, Map<String, String> now) {
@@ -276,10 +276,10 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         String problem = "no reachable node has its jar";
         for (GroupMember peer : peers.all()) {
             ByteArrayOutputStream jar = new ByteArrayOutputStream();
-            Reply chunk;
+            PeerReply chunk;
             do {
                 chunk = Objects.requireNonNull(
-                        peers.request(List.of(peer), new Request.Fetch(digest, jar.size()), FETCH_TIMEOUT)
+                        peers.request(List.of(peer), new PeerRequest.Fetch(digest, jar.size()), FETCH_TIMEOUT)
                                 .get(peer));
                 jar.writeBytes(Wire.array(chunk.content()));
             } while (chunk.content().hasRemaining() && jar.size() <= BundleFile.MAX_BYTES);
@@ -295,29 +295,29 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         return Optional.of(problem);
     }
 
-    private void submit(Callable<Reply> work) {
+    private void submit(Callable<PeerReply> work) {
         submit(work, ignored -> {});
     }
 
-    private void submit(Callable<Reply> work, Consumer<Reply> reply) {
+    private void submit(Callable<PeerReply> work, Consumer<PeerReply> reply) {
         try {
             worker.execute(() -> reply.accept(attempt(work)));
         } catch (RejectedExecutionException e) {
-            reply.accept(Reply.failed("the node is stopping"));
+            reply.accept(PeerReply.failed("the node is stopping"));
         }
     }
 
-    private static Reply attempt(Callable<Reply> work) {
+    private static PeerReply attempt(Callable<PeerReply> work) {
         try {
             return work.call();
         } catch (AdministrationException e) {
-            return Reply.failed(e.reason());
+            return PeerReply.failed(e.reason());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Reply.failed("the node is stopping");
+            return PeerReply.failed("the node is stopping");
         } catch (Exception e) {
             LOG.error("An administration request failed", e);
-            return Reply.failed(e.toString());
+            return PeerReply.failed(e.toString());
         }
     }
 

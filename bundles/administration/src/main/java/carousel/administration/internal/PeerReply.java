@@ -11,23 +11,23 @@ import java.util.Collection;
  * @param content the requested data
  * @param problem the error message; for a command, its standard error
  */
-record Reply(int status, ByteBuffer content, String problem) {
-    static final Reply DONE = of(ByteBuffer.allocate(0));
+record PeerReply(int status, ByteBuffer content, String problem) {
+    static final PeerReply DONE = of(ByteBuffer.allocate(0));
 
-    static Reply of(ByteBuffer content) {
-        return new Reply(0, content, "");
+    static PeerReply of(ByteBuffer content) {
+        return new PeerReply(0, content, "");
     }
 
-    static Reply failed(String problem) {
-        return new Reply(1, ByteBuffer.allocate(0), problem);
+    static PeerReply failed(String problem) {
+        return new PeerReply(1, ByteBuffer.allocate(0), problem);
     }
 
-    static Reply ofProblems(Collection<String> problems) {
+    static PeerReply ofProblems(Collection<String> problems) {
         return problems.isEmpty() ? DONE : failed(String.join("; ", problems));
     }
 
-    static Reply read(ByteBuffer bytes) {
-        return new Reply(bytes.getInt(), Wire.bytes(bytes), Wire.text(bytes));
+    static PeerReply read(ByteBuffer bytes) {
+        return new PeerReply(bytes.getInt(), Wire.bytes(bytes), Wire.text(bytes));
     }
 
     Wire write(Wire wire) {

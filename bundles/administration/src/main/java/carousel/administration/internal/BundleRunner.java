@@ -1,11 +1,11 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Deployed;
 import java.util.List;
 import java.util.Map;
 
 /** Manages the cluster-deployed bundles on this node. */
-interface Bundles {
+interface BundleRunner {
     /** Rejects a bundle that is not allowed on this node or would not resolve. Runs none of its code. */
     void check(Deployed bundle) throws AdministrationException;
 

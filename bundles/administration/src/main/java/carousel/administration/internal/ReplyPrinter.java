@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /** Prints the nodes' replies as lines of text or as one JSON object. */
-record Report(NodeNames names, boolean json) {
-    static Report of(Node node, boolean json) throws AdministrationException, InterruptedException {
-        return new Report(NodeNames.of(node), json);
+record ReplyPrinter(ClusterNodes names, boolean json) {
+    static ReplyPrinter of(Node node, boolean json) throws AdministrationException, InterruptedException {
+        return new ReplyPrinter(ClusterNodes.of(node), json);
     }
 
     /** Replaces control characters, so that text from other nodes cannot control the terminal. */
@@ -47,7 +47,7 @@ record Report(NodeNames names, boolean json) {
         return new JsonObject().withNode("node_id", nodeId).with("name", names.name(nodeId));
     }
 
-    List<JsonObject> nodes(Map<GroupMember, Reply> replies) {
+    List<JsonObject> nodes(Map<GroupMember, PeerReply> replies) {
         List<JsonObject> nodes = new ArrayList<>();
         replies.forEach((node, reply) ->
                 nodes.add(node(node.nodeId()).with("ok", reply.isDone()).with("problem", reply.problem())));
@@ -68,8 +68,8 @@ record Report(NodeNames names, boolean json) {
      *
      * @param participle the word for success, such as "deployed"
      */
-    void outcome(String subject, String participle, JsonObject object, Outcome outcome) throws AdministrationException {
-        Map<GroupMember, Reply> replies = outcome.replies();
+    void outcome(String subject, String participle, JsonObject object, ChangeOutcome outcome) throws AdministrationException {
+        Map<GroupMember, PeerReply> replies = outcome.replies();
         replies.forEach((node, reply) -> error(node.nodeId(), reply.problem()));
         object(object.with("changed", outcome.isAdopted())
                 .with("nodes", nodes(replies))
@@ -82,7 +82,7 @@ record Report(NodeNames names, boolean json) {
     }
 
     /** Throws if any node failed. The message is {@code prefix} followed by the names of those nodes. */
-    void requireDone(String prefix, Map<GroupMember, Reply> replies) throws AdministrationException {
+    void requireDone(String prefix, Map<GroupMember, PeerReply> replies) throws AdministrationException {
         List<String> failed = replies.entrySet().stream()
                 .filter(reply -> !reply.getValue().isDone())
                 .map(reply -> names.name(reply.getKey().nodeId()))

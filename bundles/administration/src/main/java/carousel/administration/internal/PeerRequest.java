@@ -1,23 +1,23 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Deployed;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /** A request from one node to its peers. */
-sealed interface Request {
+sealed interface PeerRequest {
     Wire write(Wire wire);
 
     /** Starts a trial: a bundle change that is rolled back unless it is adopted. Fails if another trial is open. */
-    record Begin(Deployed change) implements Request {
+    record Begin(Deployed change) implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
-            return wire.put("begin").put(Entry.encode(List.of(change)));
+            return wire.put("begin").put(CatalogueEntry.encode(List.of(change)));
         }
     }
 
     /** Carries the next chunk of the jar that is being deployed. */
-    record Chunk(ByteBuffer bytes) implements Request {
+    record Chunk(ByteBuffer bytes) implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
             return wire.put("piece").put(bytes);
@@ -25,7 +25,7 @@ sealed interface Request {
     }
 
     /** Checks that the jar being deployed is complete, is allowed to run, and resolves. */
-    record Check() implements Request {
+    record Check() implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
             return wire.put("check");
@@ -33,7 +33,7 @@ sealed interface Request {
     }
 
     /** Applies the pending bundle change on the receiving node, without committing it. */
-    record Apply() implements Request {
+    record Apply() implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
             return wire.put("apply");
@@ -41,7 +41,7 @@ sealed interface Request {
     }
 
     /** Ends a bundle change. The node rolls the change back unless an {@code Adopt} request has committed it. */
-    record End(long revisionMillis) implements Request {
+    record End(long revisionMillis) implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
             return wire.put("end").putLong(revisionMillis);
@@ -49,15 +49,15 @@ sealed interface Request {
     }
 
     /** Merges entries into the receiver's catalogue of deployed bundles and shared configurations. */
-    record Adopt(List<? extends Entry> entries) implements Request {
+    record Adopt(List<? extends CatalogueEntry> entries) implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
-            return wire.put("adopt").put(Entry.encode(entries));
+            return wire.put("adopt").put(CatalogueEntry.encode(entries));
         }
     }
 
     /** Requests the time of the catalogue's latest revision. */
-    record Latest() implements Request {
+    record Latest() implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
             return wire.put("latest");
@@ -65,7 +65,7 @@ sealed interface Request {
     }
 
     /** Requests a chunk of a jar. An empty chunk marks the end. */
-    record Fetch(String digest, int offset) implements Request {
+    record Fetch(String digest, int offset) implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
             return wire.put("fetch").put(digest).put(offset);
@@ -73,7 +73,7 @@ sealed interface Request {
     }
 
     /** Checks whether a deployed bundle is running. */
-    record Inspect(String name) implements Request {
+    record Inspect(String name) implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
             return wire.put("inspect").put(name);
@@ -81,7 +81,7 @@ sealed interface Request {
     }
 
     /** Runs a shell command. */
-    record Run(long number, String line, int timeoutSeconds) implements Request {
+    record Run(long number, String line, int timeoutSeconds) implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
             return wire.put("run").putLong(number).put(line).put(timeoutSeconds);
@@ -89,18 +89,18 @@ sealed interface Request {
     }
 
     /** Interrupts the shell command that the sender started with a {@code Run} request of the same number. */
-    record Cancel(long number) implements Request {
+    record Cancel(long number) implements PeerRequest {
         @Override
         public Wire write(Wire wire) {
             return wire.put("cancel").putLong(number);
         }
     }
 
-    static Request read(ByteBuffer bytes) {
+    static PeerRequest read(ByteBuffer bytes) {
         String kind = Wire.text(bytes);
         return switch (kind) {
             case "begin" -> {
-                if (!(Entry.read(Wire.bytes(bytes)) instanceof Deployed bundle)) {
+                if (!(CatalogueEntry.read(Wire.bytes(bytes)) instanceof Deployed bundle)) {
                     throw new IllegalArgumentException("a deployment begins with a setting instead of a bundle");
                 }
                 yield new Begin(bundle);
@@ -109,7 +109,7 @@ sealed interface Request {
             case "check" -> new Check();
             case "apply" -> new Apply();
             case "end" -> new End(bytes.getLong());
-            case "adopt" -> new Adopt(Wire.list(Wire.bytes(bytes), Entry::read));
+            case "adopt" -> new Adopt(Wire.list(Wire.bytes(bytes), CatalogueEntry::read));
             case "latest" -> new Latest();
             case "fetch" -> new Fetch(Wire.text(bytes), bytes.getInt());
             case "inspect" -> new Inspect(Wire.text(bytes));

@@ -9,4 +9,4 @@ import java.util.SortedMap;
  * @param isAdopted whether the change is now part of the desired state of all nodes; if not, it was rolled back
  * @param replies the reply of each participating node, with any errors
  */
-record Outcome(boolean isAdopted, SortedMap<GroupMember, Reply> replies) {}
+record ChangeOutcome(boolean isAdopted, SortedMap<GroupMember, PeerReply> replies) {}

@@ -13,14 +13,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The names of all configured nodes by id, and the ids of the current ring members. */
-record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
+record ClusterNodes(SortedMap<Integer, String> names, List<Integer> ring) {
     private static final int TIMEOUT_SECONDS = 10;
 
-    static NodeNames of(Node node) throws AdministrationException, InterruptedException {
+    static ClusterNodes of(Node node) throws AdministrationException, InterruptedException {
         NodeStatus status = Futures.<NodeStatus>tryAwait(node.status(), Duration.ofSeconds(TIMEOUT_SECONDS))
                 .orElseThrow(() -> new AdministrationException(
                         "The node did not report its status within " + TIMEOUT_SECONDS + " s."));
-        return new NodeNames(status.nodeNames(), status.ring().members());
+        return new ClusterNodes(status.nodeNames(), status.ring().members());
     }
 
     String name(int nodeId) {
@@ -49,7 +49,7 @@ record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
             int nodeId = Stream.concat(peers.stream().map(GroupMember::nodeId), others(peers).stream())
                     .filter(id -> Integer.toUnsignedString(id).equals(item) || name(id).equalsIgnoreCase(item))
                     .findFirst()
-                    .orElseThrow(() -> new AdministrationException("There is no node \"" + Report.printable(item)
+                    .orElseThrow(() -> new AdministrationException("There is no node \"" + ReplyPrinter.printable(item)
                             + "\"; the nodes are " + String.join(", ", names.values()) + "."));
             chosen.add(peers.stream()
                     .filter(peer -> peer.nodeId() == nodeId)

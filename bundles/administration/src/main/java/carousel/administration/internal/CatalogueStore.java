@@ -1,6 +1,6 @@
 package carousel.administration.internal;
 
-import carousel.administration.internal.Entry.Deployed;
+import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.api.os.FileErrors;
 import carousel.text.file.AtomicFiles;
 import java.io.ByteArrayOutputStream;
@@ -21,20 +21,20 @@ import java.util.zip.GZIPOutputStream;
  * Persists the catalogue, and each jar under its digest, in a directory. Files are written under a temporary name and
  * renamed when complete.
  */
-final class Store {
+final class CatalogueStore {
     /** The chunk size for jar transfers. It is small so that other groups' messages can pass between chunks. */
     static final int CHUNK_BYTES = 128 * 1024;
 
     private final Path directory;
     private final Path catalogue;
 
-    Store(Path directory) {
+    CatalogueStore(Path directory) {
         this.directory = directory;
         this.catalogue = directory.resolve("catalogue");
     }
 
     /** Creates the directory if necessary, and reads the catalogue. */
-    List<Entry> open() throws AdministrationException {
+    List<CatalogueEntry> open() throws AdministrationException {
         try {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -46,19 +46,19 @@ final class Store {
         }
         try (InputStream file = Files.newInputStream(catalogue);
                 InputStream content = new GZIPInputStream(file)) {
-            return Wire.list(ByteBuffer.wrap(content.readAllBytes()), Entry::read);
+            return Wire.list(ByteBuffer.wrap(content.readAllBytes()), CatalogueEntry::read);
         } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
             throw new AdministrationException(catalogue + " cannot be read (" + FileErrors.reason(e)
                     + "); delete the file, and the node fetches the catalogue from the other nodes");
         }
     }
 
-    void save(List<Entry> entries) throws AdministrationException {
+    void save(List<CatalogueEntry> entries) throws AdministrationException {
         try {
             // The file is compressed only because gzip adds a checksum.
             ByteArrayOutputStream compressed = new ByteArrayOutputStream();
             try (OutputStream content = new GZIPOutputStream(compressed)) {
-                content.write(Wire.array(Entry.encode(entries)));
+                content.write(Wire.array(CatalogueEntry.encode(entries)));
             }
             AtomicFiles.writeDurable(catalogue, compressed.toByteArray());
         } catch (IOException e) {
