@@ -21,8 +21,8 @@ import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.support.SharedCalls;
 import carousel.console.internal.view.ClusterPoller;
 import carousel.console.internal.view.ClusterView;
+import carousel.console.internal.view.ConsoleReport;
 import carousel.console.internal.view.InstalledBundle;
-import carousel.console.internal.view.NodeReport;
 import carousel.console.internal.view.Sampler;
 import carousel.console.internal.view.Timeline;
 import carousel.console.internal.view.ViewFeed;
@@ -143,13 +143,13 @@ public final class ClusterConsole {
         return services.stateDirectory();
     }
 
-    /** Returns a node's {@link NodeReport.Details} as JSON. */
+    /** Returns a node's {@link ConsoleReport.Details} as JSON. */
     byte[] details(int nodeId) {
         long revision = poller.revisionOf(nodeId).orElseGet(timeline::revision);
         return sharedCalls.get(
                 Map.entry(nodeId, revision),
                 () -> JsonBytes.of(JsonBytes.readComplete(
-                        call(nodeId, ConsolePeers.Kind.DETAILS, EMPTY), NodeReport.Details.class)));
+                        call(nodeId, ConsolePeers.Kind.DETAILS, EMPTY), ConsoleReport.Details.class)));
     }
 
     /** Returns a node's data for one page as JSON. */
@@ -203,8 +203,8 @@ public final class ClusterConsole {
         }
     }
 
-    private NodeReport.Details localDetails() {
-        return new NodeReport.Details(
+    private ConsoleReport.Details localDetails() {
+        return new ConsoleReport.Details(
                 Stream.of(services.context().getBundles())
                         .map(InstalledBundle::of)
                         .toList(),
@@ -224,7 +224,7 @@ public final class ClusterConsole {
 
         private void reportReceived(int nodeId, byte[] body) {
             try {
-                poller.reportReceived(nodeId, JsonBytes.readComplete(body, NodeReport.class));
+                poller.reportReceived(nodeId, JsonBytes.readComplete(body, ConsoleReport.class));
             } catch (ConsoleException e) {
                 if (invalidReporters.add(nodeId)) {
                     LOG.warn("The console ignores malformed reports from node {}: {}", nodeId, e.getMessage());

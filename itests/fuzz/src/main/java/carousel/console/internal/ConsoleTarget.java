@@ -3,8 +3,8 @@ package carousel.console.internal;
 import carousel.console.internal.action.Action;
 import carousel.console.internal.support.ConsolePeers;
 import carousel.console.internal.support.JsonBytes;
-import carousel.console.internal.view.NodeReport;
-import carousel.console.internal.view.Votes;
+import carousel.console.internal.view.ConsoleReport;
+import carousel.console.internal.view.QuorumStatus;
 import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
@@ -41,7 +41,7 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
     public void broadcastReceived(int nodeId, ConsolePeers.Kind kind, byte[] body) {
         if (kind == ConsolePeers.Kind.REPORT) {
             // A report goes on to the browsers, so it must be possible to write it again.
-            var unused = JsonBytes.of(JsonBytes.read(body, NodeReport.class));
+            var unused = JsonBytes.of(JsonBytes.read(body, ConsoleReport.class));
         }
     }
 
@@ -65,12 +65,12 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
     /** Returns well-formed inputs. */
     public static List<byte[]> seeds() {
         Action act = new Action(Action.Kind.STOP_BUNDLE, 1, "17");
-        Action.Preview preview = new Action.Preview("Stop", "It stops.", new Votes.Outcome(false, "Quorum stays."));
-        NodeReport report = new NodeReport(
+        Action.Preview preview = new Action.Preview("Stop", "It stops.", new QuorumStatus.Outcome(false, "Quorum stays."));
+        ConsoleReport report = new ConsoleReport(
                 2,
                 "off",
-                List.of(new NodeReport.Link(1, 0, "udp", "10.0.0.1", "up", true, 80, 0, 1397)),
-                List.of(new NodeReport.Traffic(1, 2, 3)),
+                List.of(new ConsoleReport.Link(1, 0, "udp", "10.0.0.1", "up", true, 80, 0, 1397)),
+                List.of(new ConsoleReport.Traffic(1, 2, 3)),
                 4);
         return List.of(
                 seed('L', ""),

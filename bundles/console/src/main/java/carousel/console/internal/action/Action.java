@@ -1,6 +1,6 @@
 package carousel.console.internal.action;
 
-import carousel.console.internal.view.Votes;
+import carousel.console.internal.view.QuorumStatus;
 import com.google.gson.annotations.SerializedName;
 import java.util.Locale;
 import java.util.Objects;
@@ -58,7 +58,7 @@ public record Action(Kind kind, int node, String subject, String target) {
     }
 
     /** The impact preview that the operator must confirm. {@code quorum} is the main risk, to quorum or a service. */
-    public record Preview(String title, String effect, Votes.Outcome quorum) {}
+    public record Preview(String title, String effect, QuorumStatus.Outcome quorum) {}
 
     /** An action with the impact preview that the operator confirmed. Its JSON field names must not change. */
     public record Confirmed(

@@ -20,7 +20,7 @@ import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.InstalledBundle;
-import carousel.console.internal.view.Votes;
+import carousel.console.internal.view.QuorumStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ public final class ActionPlanner {
      * The preview of an action, and the task that performs it. The task throws a {@link ConsoleException} on failure.
      */
     public record Plan(Action.Preview preview, Runnable task) {
-        Plan(String title, String effect, Votes.Outcome quorum, Runnable task) {
+        Plan(String title, String effect, QuorumStatus.Outcome quorum, Runnable task) {
             this(new Action.Preview(title, effect, quorum), task);
         }
     }
@@ -51,13 +51,13 @@ public final class ActionPlanner {
     private final NodeServices services;
     private final NodeStatus status;
     private final ClusterConfiguration configuration;
-    private final Votes votes;
+    private final QuorumStatus votes;
 
     private ActionPlanner(NodeServices services) {
         this.services = services;
         status = services.status();
         configuration = services.configuration();
-        votes = Votes.of(services, configuration.quorum());
+        votes = QuorumStatus.of(services, configuration.quorum());
     }
 
     public static Plan of(Action action, NodeServices services) {
@@ -115,7 +115,7 @@ public final class ActionPlanner {
         Map<Integer, Long> listed = configuration.quorum().nodeVotes();
         long all = votes.device()
                 + listed.values().stream().mapToLong(Long::longValue).sum();
-        return votes.basis() == Votes.Basis.VOTES
+        return votes.basis() == QuorumStatus.Basis.VOTES
                 && (votes.expected() != all
                         || !listed.entrySet().containsAll(votes.members().entrySet()));
     }
@@ -158,7 +158,7 @@ public final class ActionPlanner {
                         + " until another link takes over. The link stays disabled until you enable it or the"
                         + " node restarts.",
                 status.links().stream().anyMatch(link -> link.linkNumber() == number && isFailureDetectedLate(link))
-                        ? new Votes.Outcome(
+                        ? new QuorumStatus.Outcome(
                                 true,
                                 "The token may time out before the peers detect that the link is down, so the node"
                                         + " may briefly leave the ring. "
@@ -208,10 +208,10 @@ public final class ActionPlanner {
      * Predicts whether the other nodes keep quorum without this node. Makes no prediction while a ring is forming,
      * because the known votes may then include a node that has left.
      */
-    private Votes.Outcome withoutThisNode() {
+    private QuorumStatus.Outcome withoutThisNode() {
         return status.synchronised() && status.ring().state() == RingState.OPERATIONAL
                 ? votes.without(status.nodeId())
-                : new Votes.Outcome(true, "Quorum cannot be predicted while a new ring is forming.");
+                : new QuorumStatus.Outcome(true, "Quorum cannot be predicted while a new ring is forming.");
     }
 
     private Plan stopNode() {
@@ -236,7 +236,7 @@ public final class ActionPlanner {
         return new Plan(
                 "Start " + installed.name() + " on " + status.nodeName(),
                 "If the bundle provides a cluster service, the current members form a new ring.",
-                countsVotes(installed) ? new Votes.Outcome(false, "The node's votes count again.") : votes.unchanged(),
+                countsVotes(installed) ? new QuorumStatus.Outcome(false, "The node's votes count again.") : votes.unchanged(),
                 () -> setActive(bundle, true));
     }
 
@@ -259,16 +259,16 @@ public final class ActionPlanner {
                                 && hasCrypto(InstalledBundle.of(other)))) {
             throw wouldIsolate(installed.name(), "any other node");
         }
-        Votes.Outcome quorum = votes.unchanged();
+        QuorumStatus.Outcome quorum = votes.unchanged();
         if (countsVotes(installed) || providesEncryption) {
             String risk = providesEncryption
                     ? "The node leaves the ring unless another provider supports the same cipher."
                     : "Clients on this node lose quorum, and the other nodes may stop counting this node's votes.";
-            quorum = new Votes.Outcome(true, risk + " " + withoutThisNode().message());
+            quorum = new QuorumStatus.Outcome(true, risk + " " + withoutThisNode().message());
         }
         Optional<String> warning = StopWarning.of(bundle, services, this::isProviderInUse);
         if (warning.isPresent()) {
-            quorum = new Votes.Outcome(true, (quorum.danger() ? quorum.message() + " " : "") + warning.get());
+            quorum = new QuorumStatus.Outcome(true, (quorum.danger() ? quorum.message() + " " : "") + warning.get());
         }
         return new Plan(
                 "Stop " + installed.name() + " on " + status.nodeName(),

@@ -5,7 +5,7 @@ import carousel.api.maglev.LoadBalancer;
 import carousel.console.internal.action.ActionPlanner.Plan;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
-import carousel.console.internal.view.Votes.Outcome;
+import carousel.console.internal.view.QuorumStatus.Outcome;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;

@@ -6,7 +6,7 @@ import carousel.api.satellite.Satellites;
 import carousel.console.internal.action.ActionPlanner.Plan;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
-import carousel.console.internal.view.Votes.Outcome;
+import carousel.console.internal.view.QuorumStatus.Outcome;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 

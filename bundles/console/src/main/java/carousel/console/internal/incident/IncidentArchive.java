@@ -6,7 +6,7 @@ import carousel.api.node.RingDatagram;
 import carousel.api.os.FileErrors;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
-import carousel.console.internal.view.NodeReport;
+import carousel.console.internal.view.ConsoleReport;
 import carousel.console.internal.view.Timeline;
 import carousel.text.Json;
 import java.io.BufferedOutputStream;
@@ -181,7 +181,7 @@ public final class IncidentArchive {
             case NodeDiagnostics.DETAILS ->
                 events.put(
                         nodeId,
-                        JsonBytes.read(content, NodeReport.Details.class).events());
+                        JsonBytes.read(content, ConsoleReport.Details.class).events());
             case NodeDiagnostics.MISSING ->
                 new String(content, UTF_8).lines().forEach(line -> missing.add(nodeName + ": " + line));
             default -> {}

@@ -11,7 +11,7 @@ import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.support.NodeServices;
-import carousel.console.internal.view.NodeReport;
+import carousel.console.internal.view.ConsoleReport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -46,11 +46,11 @@ public final class NodeDiagnostics {
     }
 
     private final NodeServices services;
-    private final Supplier<NodeReport.Details> details;
+    private final Supplier<ConsoleReport.Details> details;
     /** The archives being transferred, by requesting node. Each is kept until its last chunk or the next request. */
     private final Map<Integer, byte[]> packed = new HashMap<>();
 
-    public NodeDiagnostics(NodeServices services, Supplier<NodeReport.Details> details) {
+    public NodeDiagnostics(NodeServices services, Supplier<ConsoleReport.Details> details) {
         this.services = services;
         this.details = details;
     }

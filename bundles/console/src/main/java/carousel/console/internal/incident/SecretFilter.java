@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.console.internal.support.JsonBytes;
-import carousel.console.internal.view.NodeReport;
+import carousel.console.internal.view.ConsoleReport;
 import carousel.console.internal.view.Timeline;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -144,7 +144,7 @@ public final class SecretFilter {
             case NodeDiagnostics.DETAILS ->
                 content.length == 0
                         ? content
-                        : JsonBytes.of(maskEvents(JsonBytes.readComplete(content, NodeReport.Details.class)));
+                        : JsonBytes.of(maskEvents(JsonBytes.readComplete(content, ConsoleReport.Details.class)));
             case NodeDiagnostics.DATAGRAMS -> content; // holds only numbers and addresses, no secrets
             default -> {
                 mask(content);
@@ -157,11 +157,11 @@ public final class SecretFilter {
      * Masks secrets in the event messages only. Masking the whole JSON could corrupt a number or field name that
      * happens to match a secret.
      */
-    public NodeReport.Details maskEvents(NodeReport.Details details) {
+    public ConsoleReport.Details maskEvents(ConsoleReport.Details details) {
         List<Timeline.Event> events = details.events().stream()
                 .map(event -> event.withText(masked(event.text())))
                 .toList();
-        return new NodeReport.Details(details.bundles(), events, details.traffic());
+        return new ConsoleReport.Details(details.bundles(), events, details.traffic());
     }
 
     /** Returns the text with asterisks instead of the secrets. */

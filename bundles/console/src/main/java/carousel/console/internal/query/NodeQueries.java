@@ -40,7 +40,7 @@ public final class NodeQueries {
     // Both are expensive with many satellites, and their inputs rarely change.
     private final LastResult<Map<String, String>, SecretFilter> secretFilter = new LastResult<>(SecretFilter::of);
     private final LastResult<SatelliteOverview, byte[]> encodedSatellites =
-            new LastResult<>(overview -> Topic.encode(SatelliteList.of(overview)));
+            new LastResult<>(overview -> Topic.encode(SatelliteTopic.of(overview)));
 
     public NodeQueries(NodeServices services) {
         this.services = services;
@@ -49,7 +49,7 @@ public final class NodeQueries {
     /** Returns a topic's data as JSON. Blocks, and throws a {@link ConsoleException} on failure. */
     public byte[] respond(Topic topic) {
         return switch (topic) {
-            case PROCESS -> Topic.encode(NodeProcess.current());
+            case PROCESS -> Topic.encode(ProcessDetails.current());
             case CLIENTS -> Topic.encode(Client.listOf(entries(CmapMap.STATS, Client.PREFIX)));
             case LOG -> Topic.encode(log());
             case CONFIGURATION -> Topic.encode(configuration());
@@ -57,7 +57,7 @@ public final class NodeQueries {
                 Topic.encode(GroupList.of(Blocking.result(services.cpg().groups())));
             case APPLICATIONS -> Topic.encode(services.has(Sam.class) ? applications() : List.of());
             case SATELLITES ->
-                satellites().map(encodedSatellites::of).orElseGet(() -> Topic.encode(SatelliteList.NONE));
+                satellites().map(encodedSatellites::of).orElseGet(() -> Topic.encode(SatelliteTopic.NONE));
             case BALANCER -> Topic.encode(services.has(LoadBalancer.class) ? balancer() : BalancerStatus.NONE);
         };
     }
@@ -109,10 +109,10 @@ public final class NodeQueries {
                 .toList();
     }
 
-    private List<SupervisedApplication> applications() {
+    private List<ApplicationDetails> applications() {
         SecretFilter secrets = secrets();
         return services.query(Sam.class, Sam::applications).stream()
-                .map(status -> SupervisedApplication.of(status, secrets))
+                .map(status -> ApplicationDetails.of(status, secrets))
                 .toList();
     }
 

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The kinds of data that a page can request from a node. The names are part of the protocol between consoles. */
 public enum Topic {
-    PROCESS(NodeProcess.class),
+    PROCESS(ProcessDetails.class),
     CLIENTS(Client[].class),
     LOG(NodeQueries.LogLine[].class),
     CONFIGURATION(NodeQueries.Setting[].class),
     GROUPS(GroupList.class),
-    APPLICATIONS(SupervisedApplication[].class),
-    SATELLITES(SatelliteList.class),
+    APPLICATIONS(ApplicationDetails[].class),
+    SATELLITES(SatelliteTopic.class),
     BALANCER(BalancerStatus.class);
 
     private record Response(@Nullable JsonElement data) {}

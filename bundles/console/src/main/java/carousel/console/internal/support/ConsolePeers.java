@@ -9,7 +9,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.PendingRequests;
-import carousel.console.internal.view.NodeReport;
+import carousel.console.internal.view.ConsoleReport;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -38,7 +38,7 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
     public enum Kind {
         /** A broadcast that requests a report from every node while a browser has the console open. */
         POLL('L'),
-        /** A broadcast that carries a {@link NodeReport}. */
+        /** A broadcast that carries a {@link ConsoleReport}. */
         REPORT('R'),
         /**
          * Requests a node's details if the body is empty, and otherwise the topic that the body names. Topics have no

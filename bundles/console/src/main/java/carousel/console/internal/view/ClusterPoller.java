@@ -47,7 +47,7 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     /** A node that withdraws into quarantine first sends a leave message. This is the time for its reason to arrive. */
     private static final long DEPARTURE_DELAY_MILLIS = 1000;
 
-    private record ReceivedReport(long epochMillis, NodeReport report) {}
+    private record ReceivedReport(long epochMillis, ConsoleReport report) {}
 
     private final ScheduledExecutorService thread =
             new ScheduledThreadPoolExecutor(1, Blocking.threads("lookout"), new ThreadPoolExecutor.DiscardPolicy());
@@ -141,17 +141,17 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
         ClusterConfiguration configuration = services.configuration();
         Diagnosis diagnosis = Blocking.result(Diagnosis.of(services.node()));
         received.values().removeIf(one -> !isWithin(one.epochMillis(), STALE_MILLIS));
-        Map<Integer, NodeReport> reports = new HashMap<>();
+        Map<Integer, ConsoleReport> reports = new HashMap<>();
         received.forEach((id, one) -> reports.put(id, one.report()));
         reports.put(status.nodeId(), sampler.report(configuration, diagnosis.connectivity()));
         feed.publish(ClusterView.of(
                 clock.millis(),
                 status,
-                Votes.of(services, configuration.quorum()),
+                QuorumStatus.of(services, configuration.quorum()),
                 configuration.nodes(),
                 peers.nodes(),
                 reports,
-                Health.of(diagnosis)));
+                HealthSummary.of(diagnosis)));
     }
 
     /** Handles a request for a report from a node whose console is open in a browser. */
@@ -170,7 +170,7 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     }
 
     private void report() {
-        NodeReport report = sampler.report(
+        ConsoleReport report = sampler.report(
                 services.configuration(), Blocking.result(services.node().connectivity()));
         reportedMillis = clock.millis();
         reportedRevision = report.revision();
@@ -178,7 +178,7 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
         Futures.ignore(peers.broadcast(ConsolePeers.Kind.REPORT, JsonBytes.of(report)));
     }
 
-    public void reportReceived(int nodeId, NodeReport report) {
+    public void reportReceived(int nodeId, ConsoleReport report) {
         ReceivedReport before = received.put(nodeId, new ReceivedReport(clock.millis(), report));
         if (before == null || before.report().revision() != report.revision()) {
             publishSoon();

@@ -24,9 +24,9 @@ public record ClusterView(
         int self,
         String ring,
         boolean settled,
-        Votes votes,
+        QuorumStatus votes,
         List<ListedNode> nodes,
-        Health health) {
+        HealthSummary health) {
     /**
      * A node of the nodelist.
      *
@@ -39,18 +39,18 @@ public record ClusterView(
             String name,
             List<String> addresses,
             boolean member,
-            Votes.@Nullable Outcome ifGone,
+            QuorumStatus.@Nullable Outcome ifGone,
             boolean console,
-            @Nullable NodeReport report) {}
+            @Nullable ConsoleReport report) {}
 
     static ClusterView of(
             long epochMillis,
             NodeStatus status,
-            Votes votes,
+            QuorumStatus votes,
             List<NodeConfiguration> nodelist,
             Set<Integer> consoles,
-            Map<Integer, NodeReport> reports,
-            Health health) {
+            Map<Integer, ConsoleReport> reports,
+            HealthSummary health) {
         List<ListedNode> nodes = new ArrayList<>();
         Map<Integer, List<String>> addresses = new HashMap<>();
         nodelist.forEach(node -> addresses.put(

@@ -14,12 +14,12 @@ final class LinkHistory {
     private final Deque<Heartbeats> heartbeats = new ArrayDeque<>();
     private @Nullable LinkStatus last;
 
-    NodeReport.Link sample(LinkStatus link, Timeline timeline) {
+    ConsoleReport.Link sample(LinkStatus link, Timeline timeline) {
         if (last != null) {
             recordChange(last, link, timeline);
         }
         last = link;
-        return new NodeReport.Link(
+        return new ConsoleReport.Link(
                 link.hostId(),
                 link.linkNumber(),
                 link.transport(),

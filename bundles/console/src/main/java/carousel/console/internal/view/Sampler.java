@@ -6,7 +6,7 @@ import carousel.api.knet.LinkStatus;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PeerReport;
 import carousel.api.node.NodeStatus;
-import carousel.console.internal.view.NodeReport.Traffic;
+import carousel.console.internal.view.ConsoleReport.Traffic;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,7 +32,7 @@ public final class Sampler {
     private final String version;
     private final Deque<Traffic> traffic = new ArrayDeque<>();
     private Map<LinkId, LinkHistory> histories = Map.of();
-    private List<NodeReport.Link> links = List.of();
+    private List<ConsoleReport.Link> links = List.of();
     private @Nullable Totals totals;
 
     public Sampler(Timeline timeline, String version) {
@@ -75,8 +75,8 @@ public final class Sampler {
         return count <= 0 || millis <= 0 ? 0 : Math.round(count * 1000.0 / millis);
     }
 
-    synchronized NodeReport report(ClusterConfiguration configuration, ConnectivityView connectivity) {
-        return new NodeReport(
+    synchronized ConsoleReport report(ClusterConfiguration configuration, ConnectivityView connectivity) {
+        return new ConsoleReport(
                 configuration.local().nodeId(),
                 Objects.toString(configuration.map().get("logging.debug"), "off"),
                 withRecentRoundTrips(links, connectivity),
@@ -87,7 +87,7 @@ public final class Sampler {
     }
 
     /** Replaces knet's running mean, in which the slow first heartbeats of a starting node dominate for minutes. */
-    static List<NodeReport.Link> withRecentRoundTrips(List<NodeReport.Link> links, ConnectivityView connectivity) {
+    static List<ConsoleReport.Link> withRecentRoundTrips(List<ConsoleReport.Link> links, ConnectivityView connectivity) {
         Map<LinkId, Long> recentMicros = new HashMap<>();
         List<PeerReport> peers = connectivity.reports().isEmpty()
                 ? List.of()

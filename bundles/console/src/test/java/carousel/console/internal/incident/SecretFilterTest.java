@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.console.internal.support.JsonBytes;
-import carousel.console.internal.view.NodeReport;
+import carousel.console.internal.view.ConsoleReport;
 import carousel.console.internal.view.Timeline;
 import java.util.List;
 import java.util.Map;
@@ -81,9 +81,9 @@ class SecretFilterTest {
         clean(NodeDiagnostics.CONFIGURATION, "app.password = 123456\n");
         Timeline.Event event = new Timeline.Event(123456, Timeline.Kind.RELOAD, true, "bad value 123456");
         byte[] json = secrets.removeFrom(
-                NodeDiagnostics.DETAILS, JsonBytes.of(new NodeReport.Details(List.of(), List.of(event), List.of())));
+                NodeDiagnostics.DETAILS, JsonBytes.of(new ConsoleReport.Details(List.of(), List.of(event), List.of())));
         assertEquals(
                 List.of(new Timeline.Event(123456, Timeline.Kind.RELOAD, true, "bad value ******")),
-                JsonBytes.read(json, NodeReport.Details.class).events());
+                JsonBytes.read(json, ConsoleReport.Details.class).events());
     }
 }

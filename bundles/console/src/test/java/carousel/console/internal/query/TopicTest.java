@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
-import carousel.console.internal.view.NodeReport;
+import carousel.console.internal.view.ConsoleReport;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -51,9 +51,9 @@ class TopicTest {
     @Test
     void acceptsAnEarlierReportButNoIncompleteOne() {
         String report = "{'id':2,'debug':'off','links':[],'traffic':[{'epochMillis':1}],'revision':4}";
-        assertEquals("", JsonBytes.readComplete(json(report), NodeReport.class).version());
+        assertEquals("", JsonBytes.readComplete(json(report), ConsoleReport.class).version());
         for (String broken : List.of(report.replace("[]", "[{}]"), report.replace("}]", "},null]"))) {
-            assertThrows(ConsoleException.class, () -> JsonBytes.readComplete(json(broken), NodeReport.class));
+            assertThrows(ConsoleException.class, () -> JsonBytes.readComplete(json(broken), ConsoleReport.class));
         }
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SamplerTest {
-    private static NodeReport.Link link(int number, long micros) {
-        return new NodeReport.Link(2, number, "udp", "", "up", true, micros, 0, 1397);
+    private static ConsoleReport.Link link(int number, long micros) {
+        return new ConsoleReport.Link(2, number, "udp", "", "up", true, micros, 0, 1397);
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.Objects;
  *
  * @param fencingToken a string, because a JavaScript number cannot hold 64 bits; empty if there is none
  */
-record SupervisedApplication(
+record ApplicationDetails(
         String name,
         String state,
         long processId,
@@ -22,9 +22,9 @@ record SupervisedApplication(
         int ownerNodeId,
         String fencingToken,
         String waitReason) {
-    static SupervisedApplication of(ApplicationStatus status, SecretFilter secrets) {
+    static ApplicationDetails of(ApplicationStatus status, SecretFilter secrets) {
         SingletonStatus singleton = Objects.requireNonNullElse(status.singleton(), new SingletonStatus(0, 0, ""));
-        return new SupervisedApplication(
+        return new ApplicationDetails(
                 status.name(),
                 status.state().name().toLowerCase(Locale.ROOT),
                 status.processId(),

@@ -5,27 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.QuorumConfiguration;
-import carousel.console.internal.view.Votes.Outcome;
+import carousel.console.internal.view.QuorumStatus.Outcome;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class VotesTest {
+class QuorumStatusTest {
     private static final Map<Integer, Long> TWO = Map.of(1, 1L, 2, 1L);
 
-    private static Votes quorate(Map<Integer, Long> members, long device, long needed, long expected, int tieBreaker) {
-        return new Votes(Votes.Basis.VOTES, true, members, device, needed, expected, false, tieBreaker, false);
+    private static QuorumStatus quorate(Map<Integer, Long> members, long device, long needed, long expected, int tieBreaker) {
+        return new QuorumStatus(QuorumStatus.Basis.VOTES, true, members, device, needed, expected, false, tieBreaker, false);
     }
 
     @Test
     void predictionUsesEachNodesVotes() {
-        Votes votes = quorate(Map.of(1, 3L, 2, 1L, 3, 1L), 0, 3, 5, 0);
+        QuorumStatus votes = quorate(Map.of(1, 3L, 2, 1L, 3, 1L), 0, 3, 5, 0);
         assertEquals(new Outcome(true, "Quorum would be lost: 2 votes, 3 needed."), votes.without(1));
         assertEquals(new Outcome(false, "Quorum would hold: 4 votes, 3 needed."), votes.without(2));
     }
 
     @Test
     void onlyTheHalfWithTheTieBreakerStaysQuorate() {
-        Votes votes = quorate(TWO, 0, 2, 2, 1);
+        QuorumStatus votes = quorate(TWO, 0, 2, 2, 1);
         assertTrue(votes.without(1).danger());
         assertFalse(votes.without(2).danger());
     }
@@ -42,14 +42,14 @@ class VotesTest {
 
     @Test
     void twoNodeAppliesAgainWhenOneOfThreeMembersLeaves() {
-        Votes votes = new Votes(Votes.Basis.VOTES, true, Map.of(1, 1L, 2, 1L, 3, 0L), 0, 2, 2, true, 0, false);
+        QuorumStatus votes = new QuorumStatus(QuorumStatus.Basis.VOTES, true, Map.of(1, 1L, 2, 1L, 3, 0L), 0, 2, 2, true, 0, false);
         assertEquals(new Outcome(false, "Quorum would hold: 1 vote, 1 needed."), votes.without(1));
     }
 
     @Test
     void warnsWhenVotesAreNotCounted() {
-        assertTrue(Votes.withoutVotes(Votes.Basis.UNCOUNTED, true).without(1).danger());
-        assertFalse(Votes.withoutVotes(Votes.Basis.NO_PROVIDER, true).without(1).danger());
+        assertTrue(QuorumStatus.withoutVotes(QuorumStatus.Basis.UNCOUNTED, true).without(1).danger());
+        assertFalse(QuorumStatus.withoutVotes(QuorumStatus.Basis.NO_PROVIDER, true).without(1).danger());
     }
 
     @Test

@@ -6,7 +6,7 @@ import carousel.api.totem.QuarantinedNode;
 import java.util.List;
 
 /** The most urgent faults, the relayed paths and the ids of the quarantined nodes, as the web console shows them. */
-record Health(List<Fault> faults, List<Relay> relays, List<Integer> quarantined) {
+record HealthSummary(List<Fault> faults, List<Relay> relays, List<Integer> quarantined) {
     private static final int MAX_FAULTS = 20;
 
     record Fault(String message, String advice) {}
@@ -14,8 +14,8 @@ record Health(List<Fault> faults, List<Relay> relays, List<Integer> quarantined)
     /** Node {@code from} sends its packets for node {@code to} through node {@code via}. */
     record Relay(int from, int to, int via) {}
 
-    static Health of(Diagnosis diagnosis) {
-        return new Health(
+    static HealthSummary of(Diagnosis diagnosis) {
+        return new HealthSummary(
                 diagnosis.findings().stream()
                         .filter(finding -> finding.kind().isFault())
                         .limit(MAX_FAULTS)

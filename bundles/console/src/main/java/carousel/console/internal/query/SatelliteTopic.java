@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Objects;
 
 /** A {@link SatelliteOverview} as consoles exchange it. */
-record SatelliteList(
+record SatelliteTopic(
         List<Satellite> satellites,
         List<Parent> parents,
         String rebalancing,
         String rebalancingReason,
         List<Certificate> certificates) {
     /** The response of a node that is not a parent. */
-    static final SatelliteList NONE = new SatelliteList(List.of(), List.of(), "", "", List.of());
+    static final SatelliteTopic NONE = new SatelliteTopic(List.of(), List.of(), "", "", List.of());
 
     /** A satellite. The parents and the certificate's expiry are 0 if there are none. */
     record Satellite(
@@ -31,9 +31,9 @@ record SatelliteList(
 
     record Certificate(String description, long expiryMillis) {}
 
-    static SatelliteList of(SatelliteOverview overview) {
-        return new SatelliteList(
-                overview.satellites().stream().map(SatelliteList::satellite).toList(),
+    static SatelliteTopic of(SatelliteOverview overview) {
+        return new SatelliteTopic(
+                overview.satellites().stream().map(SatelliteTopic::satellite).toList(),
                 overview.parents().stream()
                         .map(parent -> new Parent(parent.nodeId(), parent.satelliteCount(), parent.draining()))
                         .toList(),

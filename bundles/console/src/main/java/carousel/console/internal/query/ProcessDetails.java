@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
  * @param platform the versions of Java and of the operating system
  * @param residentBytes 0 if the system does not report it
  */
-record NodeProcess(
+record ProcessDetails(
         long processId, String platform, long uptimeMillis, long residentBytes, long heapBytes, long maxHeapBytes) {
     private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d+) kB");
 
-    static NodeProcess current() {
+    static ProcessDetails current() {
         Runtime runtime = Runtime.getRuntime();
-        return new NodeProcess(
+        return new ProcessDetails(
                 ProcessHandle.current().pid(),
                 "Java " + System.getProperty("java.version") + ", " + System.getProperty("os.name") + " "
                         + System.getProperty("os.version"),

@@ -26,7 +26,7 @@ import java.util.concurrent.Future;
  * @param tieBreaker the node whose half wins an even split; 0 for none
  * @param downscale whether a node that leaves cleanly may lower the expected votes
  */
-public record Votes(
+public record QuorumStatus(
         Basis basis,
         boolean quorate,
         Map<Integer, Long> members,
@@ -49,7 +49,7 @@ public record Votes(
     public record Outcome(
             boolean danger, @SerializedName("sentence") String message) {}
 
-    public static Votes of(NodeServices services, QuorumConfiguration rules) {
+    public static QuorumStatus of(NodeServices services, QuorumConfiguration rules) {
         if (rules.provider() == QuorumConfiguration.Provider.NONE) {
             return withoutVotes(Basis.NO_PROVIDER, true);
         }
@@ -64,11 +64,11 @@ public record Votes(
         }
     }
 
-    static Votes withoutVotes(Basis basis, boolean quorate) {
-        return new Votes(basis, quorate, Map.of(), 0, 0, 0, false, 0, false);
+    static QuorumStatus withoutVotes(Basis basis, boolean quorate) {
+        return new QuorumStatus(basis, quorate, Map.of(), 0, 0, 0, false, 0, false);
     }
 
-    private static Votes counted(Votequorum votequorum, QuorumConfiguration rules) {
+    private static QuorumStatus counted(Votequorum votequorum, QuorumConfiguration rules) {
         Future<List<NodeVotes>> nodes = votequorum.nodes();
         VotequorumInfo info = Blocking.result(votequorum.info(0));
         NavigableMap<Integer, Long> members = new TreeMap<>();
@@ -78,7 +78,7 @@ public record Votes(
             }
         }
         boolean breaksTies = info.flags().contains(VotequorumInfo.Flag.AUTO_TIE_BREAKER) && !members.isEmpty();
-        return new Votes(
+        return new QuorumStatus(
                 Basis.VOTES,
                 info.flags().contains(VotequorumInfo.Flag.QUORATE),
                 members,

@@ -12,9 +12,9 @@ import java.util.Objects;
  * @param version empty if the node runs release 0.2.0, which does not report it
  * @param processId the id of the node's process, or 0 with release 0.2.0
  */
-public record NodeReport(
+public record ConsoleReport(
         int id, String debug, List<Link> links, List<Traffic> traffic, long revision, String version, long processId) {
-    public NodeReport {
+    public ConsoleReport {
         if (traffic.isEmpty()) {
             throw new IllegalArgumentException("The node has not sampled its traffic statistics yet.");
         }
@@ -23,7 +23,7 @@ public record NodeReport(
     }
 
     /** Creates a report as release 0.2.0 sends it. */
-    public NodeReport(int id, String debug, List<Link> links, List<Traffic> traffic, long revision) {
+    public ConsoleReport(int id, String debug, List<Link> links, List<Traffic> traffic, long revision) {
         this(id, debug, links, traffic, revision, "", 0);
     }
 
