@@ -1,8 +1,8 @@
 package carousel.metrics.internal;
 
-import static carousel.metrics.internal.Snapshots.count;
-import static carousel.metrics.internal.Snapshots.gauge;
-import static carousel.metrics.internal.Snapshots.point;
+import static carousel.metrics.internal.SnapshotBuilders.count;
+import static carousel.metrics.internal.SnapshotBuilders.gauge;
+import static carousel.metrics.internal.SnapshotBuilders.point;
 
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.Finding;
@@ -33,7 +33,7 @@ final class DiagnosisCollector implements MultiCollector {
 
     @Override
     public MetricSnapshots collect() {
-        Diagnosis diagnosis = NodeQueries.await(Diagnosis.of(node), "diagnosis");
+        Diagnosis diagnosis = MonitoringQueries.await(Diagnosis.of(node), "diagnosis");
         if (diagnosis == null) {
             return MetricSnapshots.of();
         }

@@ -1,7 +1,7 @@
 package carousel.metrics.internal;
 
-import static carousel.metrics.internal.Snapshots.gauge;
-import static carousel.metrics.internal.Snapshots.point;
+import static carousel.metrics.internal.SnapshotBuilders.gauge;
+import static carousel.metrics.internal.SnapshotBuilders.point;
 
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
@@ -51,7 +51,7 @@ final class HaClusterCollector implements MultiCollector {
         MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
         Quorum currentQuorum = quorum.get();
         Votequorum votes = votequorum.get();
-        VotequorumInfo info = votes == null ? null : NodeQueries.await(votes.info(0), "votes");
+        VotequorumInfo info = votes == null ? null : MonitoringQueries.await(votes.info(0), "votes");
         if (currentQuorum != null) {
             snapshots.metricSnapshot(gauge("ha_cluster_corosync_quorate", "Whether or not the cluster is quorate")
                     .dataPoint(point(Labels.EMPTY, currentQuorum.state().quorate() ? 1 : 0))
@@ -59,7 +59,7 @@ final class HaClusterCollector implements MultiCollector {
         }
         if (votes != null && info != null) {
             snapshots.metricSnapshot(votes(info));
-            List<NodeVotes> nodes = NodeQueries.await(votes.nodes(), "nodes");
+            List<NodeVotes> nodes = MonitoringQueries.await(votes.nodes(), "nodes");
             if (nodes != null) {
                 snapshots.metricSnapshot(members(nodes, info));
             }
@@ -123,7 +123,7 @@ final class HaClusterCollector implements MultiCollector {
     }
 
     private SortedMap<String, CmapValue> entries(CmapMap map, String prefix) {
-        SortedMap<String, CmapValue> entries = NodeQueries.await(cmap.entries(map, prefix), prefix + "*");
+        SortedMap<String, CmapValue> entries = MonitoringQueries.await(cmap.entries(map, prefix), prefix + "*");
         return entries == null ? new TreeMap<>() : entries;
     }
 

@@ -25,8 +25,8 @@ final class MapCollector implements MultiCollector {
         CompletableFuture<NavigableMap<String, CmapValue>> statistics = cmap.entries(CmapMap.STATS, "stats.");
         CompletableFuture<NavigableMap<String, CmapValue>> state = cmap.entries(CmapMap.ICMAP, "");
         List<MetricSnapshot> snapshots = new ArrayList<>();
-        add(snapshots, CmapMap.STATS, NodeQueries.await(statistics, "statistics"));
-        add(snapshots, CmapMap.ICMAP, NodeQueries.await(state, "map"));
+        add(snapshots, CmapMap.STATS, MonitoringQueries.await(statistics, "statistics"));
+        add(snapshots, CmapMap.ICMAP, MonitoringQueries.await(state, "map"));
         return new MetricSnapshots(snapshots);
     }
 

@@ -266,8 +266,8 @@ final class MetricTable {
             }
             double value = number / rule.perUnit();
             switch (rule.kind()) {
-                case COUNTER -> counter.dataPoint(Snapshots.count(labels, value));
-                case GAUGE -> gauge.dataPoint(Snapshots.point(labels, value));
+                case COUNTER -> counter.dataPoint(SnapshotBuilders.count(labels, value));
+                case GAUGE -> gauge.dataPoint(SnapshotBuilders.point(labels, value));
             }
         }
         MetricSnapshot.Builder<?> builder = switch (rule.kind()) {

@@ -59,7 +59,7 @@ public final class MetricsComponent {
 
     private @Nullable SatelliteOverview satelliteOverview() {
         Satellites present = satellites;
-        return present == null ? null : NodeQueries.await(present.overview(), "satellites");
+        return present == null ? null : MonitoringQueries.await(present.overview(), "satellites");
     }
 
     static List<MultiCollector> collectors(

@@ -1,7 +1,7 @@
 package carousel.metrics.internal;
 
-import static carousel.metrics.internal.Snapshots.gauge;
-import static carousel.metrics.internal.Snapshots.point;
+import static carousel.metrics.internal.SnapshotBuilders.gauge;
+import static carousel.metrics.internal.SnapshotBuilders.point;
 
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
@@ -37,7 +37,7 @@ final class QuorumCollector implements MultiCollector {
                     .build());
         }
         Votequorum votes = votequorum.get();
-        VotequorumInfo info = votes == null ? null : NodeQueries.await(votes.info(0), "votes");
+        VotequorumInfo info = votes == null ? null : MonitoringQueries.await(votes.info(0), "votes");
         if (info != null) {
             snapshots.metricSnapshot(
                     gauge("corosync_quorum_votes", "Votes that are expected, present, and needed for quorum")

@@ -1,8 +1,8 @@
 package carousel.metrics.internal;
 
-import static carousel.metrics.internal.Snapshots.count;
-import static carousel.metrics.internal.Snapshots.gauge;
-import static carousel.metrics.internal.Snapshots.point;
+import static carousel.metrics.internal.SnapshotBuilders.count;
+import static carousel.metrics.internal.SnapshotBuilders.gauge;
+import static carousel.metrics.internal.SnapshotBuilders.point;
 
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;

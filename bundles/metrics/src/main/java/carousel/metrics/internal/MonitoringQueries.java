@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Waits for the node's response to a monitoring query, with a timeout. */
-final class NodeQueries {
+final class MonitoringQueries {
     private static final Logger LOG = LoggerFactory.getLogger("METRICS");
     private static final long TIMEOUT_SECONDS = 5;
 
-    private NodeQueries() {}
+    private MonitoringQueries() {}
 
     /** Returns the result, or null on a failure or timeout. {@code subject} names the data in the log. */
     static <T> @Nullable T await(CompletableFuture<T> future, String subject) {

@@ -6,8 +6,8 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.Labels;
 
 /** Builds the Prometheus client's gauges and data points. */
-final class Snapshots {
-    private Snapshots() {}
+final class SnapshotBuilders {
+    private SnapshotBuilders() {}
 
     static GaugeSnapshot.Builder gauge(String name, String help) {
         return GaugeSnapshot.builder().name(name).help(help);
