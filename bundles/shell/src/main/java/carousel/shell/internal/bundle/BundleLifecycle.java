@@ -2,8 +2,8 @@ package carousel.shell.internal.bundle;
 
 import carousel.api.process.DaemonThreads;
 import carousel.shell.internal.command.Builtin;
+import carousel.shell.internal.command.FailureMessages;
 import carousel.shell.internal.command.Invocation;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.Services;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
@@ -286,7 +286,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
     }
 
     private static String reason(Exception failure) {
-        return Messages.of(failure)
+        return FailureMessages.of(failure)
                 + (failure.getCause() == null
                         ? ""
                         : " (" + Printable.of(failure.getCause().toString()) + ")");

@@ -45,7 +45,7 @@ public final class Responses {
     /** Waits for a future. A failure or timeout is thrown as a command failure. */
     public static <T> T await(CompletableFuture<T> future, int timeoutSeconds, String timeoutMessage)
             throws CommandFailure, InterruptedException {
-        return await(future, timeoutSeconds, timeoutMessage, Messages::of);
+        return await(future, timeoutSeconds, timeoutMessage, FailureMessages::of);
     }
 
     /** Waits for a future. If the node rejects the request, {@code rejectionMessage} words the command failure. */
@@ -61,7 +61,7 @@ public final class Responses {
                 cause -> new CommandFailure(
                         cause instanceof CorosyncException rejected
                                 ? rejectionMessage.apply(rejected)
-                                : Messages.of(cause)),
+                                : FailureMessages.of(cause)),
                 () -> new CommandFailure(timeoutMessage));
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The command {@code help}. */
-record HelpCommand(Commands commands) {
+record HelpCommand(CommandResolver commands) {
     private static final String HELP = """
             Lists the commands, or describes one.
 

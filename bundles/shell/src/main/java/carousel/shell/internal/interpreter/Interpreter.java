@@ -1,6 +1,6 @@
 package carousel.shell.internal.interpreter;
 
-import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.FailureMessages;
 import carousel.shell.internal.command.Results;
 import carousel.text.command.CallerDirectory;
 import carousel.text.command.CommandFailure;
@@ -23,9 +23,9 @@ public final class Interpreter {
     /** The name under which other bundles find the interpreter among Gogo's commands. */
     public static final String EVAL = "shell:eval";
 
-    private final Commands commands;
+    private final CommandResolver commands;
 
-    public Interpreter(Commands commands) {
+    public Interpreter(CommandResolver commands) {
         this.commands = commands;
     }
 
@@ -127,6 +127,6 @@ public final class Interpreter {
         // Other bundles have their own copy of the class CommandFailure.
         return failure instanceof IntSupplier status
                 ? new CommandFailure(status.getAsInt(), Objects.toString(failure.getMessage(), ""))
-                : new CommandFailure(Messages.of(failure));
+                : new CommandFailure(FailureMessages.of(failure));
     }
 }

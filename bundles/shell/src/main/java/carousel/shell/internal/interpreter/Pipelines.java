@@ -44,7 +44,7 @@ final class Pipelines {
         int index = stages.indexOf(stage);
         boolean isLast = index == stages.size() - 1;
         try {
-            if (STREAMING.contains(Commands.withoutOwnScope(name))) {
+            if (STREAMING.contains(CommandResolver.withoutOwnScope(name))) {
                 allowStop(stage);
             }
             Object result = command.call();

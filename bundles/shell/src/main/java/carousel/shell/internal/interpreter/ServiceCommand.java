@@ -18,7 +18,7 @@ record ServiceCommand(String scopedName, Function function) implements Command {
 
     @Override
     public String name() {
-        return Commands.withoutOwnScope(scopedName);
+        return CommandResolver.withoutOwnScope(scopedName);
     }
 
     @Override

@@ -9,7 +9,7 @@ import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
 import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
-import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.FailureMessages;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
@@ -166,7 +166,7 @@ final class Quorumtool {
                     default -> throw new CommandFailure("Cannot initialize CMAP service");
                 };
             }
-            throw new CommandFailure(Messages.of(e));
+            throw new CommandFailure(FailureMessages.of(e));
         }
     }
 

@@ -1,7 +1,7 @@
 package carousel.shell.internal.server;
 
-import carousel.shell.internal.command.Messages;
-import carousel.shell.internal.interpreter.Commands;
+import carousel.shell.internal.command.FailureMessages;
+import carousel.shell.internal.interpreter.CommandResolver;
 import carousel.shell.internal.interpreter.Interpreter;
 import carousel.text.ShellFrame;
 import carousel.text.command.CommandFailure;
@@ -31,7 +31,7 @@ final class CommandRunner implements Runnable {
     private static final int MAX_QUEUED_LINES = 64;
 
     private final CommandProcessor processor;
-    private final Supplier<Commands> commands;
+    private final Supplier<CommandResolver> commands;
     private final FrameWriter writer;
     private final BlockingQueue<String> lines = new ArrayBlockingQueue<>(MAX_QUEUED_LINES);
     private final Object lock = new Object();
@@ -51,7 +51,7 @@ final class CommandRunner implements Runnable {
     private long interruptedLine;
     private volatile boolean closed;
 
-    CommandRunner(CommandProcessor processor, Supplier<Commands> commands, FrameWriter writer) {
+    CommandRunner(CommandProcessor processor, Supplier<CommandResolver> commands, FrameWriter writer) {
         this.commands = commands;
         this.processor = processor;
         this.writer = writer;
@@ -132,7 +132,7 @@ final class CommandRunner implements Runnable {
             }
             return commandFailure.status();
         }
-        writer.send(ShellFrame.ERROR, Messages.of(failure) + "\n");
+        writer.send(ShellFrame.ERROR, FailureMessages.of(failure) + "\n");
         return ExitStatus.FAILED;
     }
 

@@ -1,7 +1,7 @@
 package carousel.shell.internal.server;
 
 import carousel.shell.internal.interpreter.Command;
-import carousel.shell.internal.interpreter.Commands;
+import carousel.shell.internal.interpreter.CommandResolver;
 import carousel.shell.internal.interpreter.OptionalCommands;
 import carousel.shell.internal.log.LogLevels;
 import carousel.text.Printable;
@@ -32,10 +32,10 @@ final class Completer {
 
     private static final int MAX_FILES = 1000;
 
-    private final Supplier<Commands> commands;
+    private final Supplier<CommandResolver> commands;
     private final CompletionSource source;
 
-    Completer(Supplier<Commands> commands, CompletionSource source) {
+    Completer(Supplier<CommandResolver> commands, CompletionSource source) {
         this.commands = commands;
         this.source = source;
     }

@@ -10,7 +10,7 @@ import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Services;
 import carousel.shell.internal.filter.Filters;
 import carousel.shell.internal.filter.ScriptCommands;
-import carousel.shell.internal.interpreter.Commands;
+import carousel.shell.internal.interpreter.CommandResolver;
 import carousel.shell.internal.interpreter.Interpreter;
 import carousel.shell.internal.log.LogCommands;
 import carousel.shell.internal.log.LogLevels;
@@ -31,9 +31,9 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 
 /** Creates the table of commands on first use, and offers the interpreter to other bundles as a Gogo command. */
-final class NodeCommands implements Supplier<Commands>, Function {
+final class NodeCommands implements Supplier<CommandResolver>, Function {
     private final BundleContext context;
-    private @Nullable Commands commands;
+    private @Nullable CommandResolver commands;
 
     NodeCommands(BundleContext context) {
         this.context = context;
@@ -49,9 +49,9 @@ final class NodeCommands implements Supplier<Commands>, Function {
     }
 
     @Override
-    public synchronized Commands get() {
+    public synchronized CommandResolver get() {
         if (commands == null) {
-            commands = new Commands(
+            commands = new CommandResolver(
                     builtins(new Bundles(context), Services.of(context)), new OsgiFramework(context)::bundleNames);
         }
         return commands;

@@ -1,7 +1,7 @@
 package carousel.shell.internal.server;
 
 import carousel.api.process.DaemonThreads;
-import carousel.shell.internal.interpreter.Commands;
+import carousel.shell.internal.interpreter.CommandResolver;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
@@ -20,19 +20,19 @@ final class ShellServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final CommandProcessor processor;
-    private final Supplier<Commands> commands;
+    private final Supplier<CommandResolver> commands;
     private final Completer completer;
     private final Supplier<String> hello;
     private final ShellSocket socket;
     private final PeerCheck peerCheck;
-    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final Set<ShellClientHandler> connections = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /** Starts listening immediately. {@code hello} supplies the greeting for each new client. */
     ShellServer(
             Path state,
             CommandProcessor processor,
-            Supplier<Commands> commands,
+            Supplier<CommandResolver> commands,
             Completer completer,
             Supplier<String> hello)
             throws IOException {
@@ -74,7 +74,7 @@ final class ShellServer implements AutoCloseable {
             LOG.debug("Rejected a shell connection: {}", e.getMessage());
             return false;
         }
-        Connection connection = new Connection(client, processor, commands, completer, hello);
+        ShellClientHandler connection = new ShellClientHandler(client, processor, commands, completer, hello);
         connections.add(connection);
         if (closed) {
             connections.remove(connection);
@@ -84,7 +84,7 @@ final class ShellServer implements AutoCloseable {
         return true;
     }
 
-    private void serve(Connection connection) {
+    private void serve(ShellClientHandler connection) {
         try {
             connection.run();
         } finally {
@@ -96,6 +96,6 @@ final class ShellServer implements AutoCloseable {
     public void close() throws IOException {
         closed = true;
         socket.close();
-        connections.forEach(Connection::close);
+        connections.forEach(ShellClientHandler::close);
     }
 }

@@ -42,13 +42,13 @@ public final class WatchCommand {
             output.line(Usage.WATCH);
             return;
         }
-        new Watch(this::take, Watch.Clock.SYSTEM, options, Screen.of(session), ZoneId.systemDefault(), output).run();
+        new StatusWatch(this::take, StatusWatch.Clock.SYSTEM, options, Screen.of(session), ZoneId.systemDefault(), output).run();
     }
 
     private Snapshot take() throws CommandFailure, InterruptedException {
         return new Snapshot(
-                Watch.Clock.SYSTEM.now(),
-                Watch.Clock.SYSTEM.nanos(),
+                StatusWatch.Clock.SYSTEM.now(),
+                StatusWatch.Clock.SYSTEM.nanos(),
                 Responses.status(node),
                 QuorumView.of(quorum, votequorum));
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Usage;
-import carousel.shell.internal.interpreter.Commands;
+import carousel.shell.internal.interpreter.CommandResolver;
 import carousel.text.command.CommandSyntax;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +26,7 @@ class CompleterTest {
     private final CommandProcessorImpl processor = new CommandProcessorImpl(new ThreadIOImpl());
     private final CommandSession session = processor.createSession(
             InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
-    private final Commands commands = new Commands(
+    private final CommandResolver commands = new CommandResolver(
             Stream.of(
                             Usage.CMAPCTL,
                             Usage.CFGTOOL,

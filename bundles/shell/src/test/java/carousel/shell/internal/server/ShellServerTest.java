@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.shell.internal.interpreter.Commands;
+import carousel.shell.internal.interpreter.CommandResolver;
 import carousel.shell.internal.server.ShellClient.Outcome;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -69,7 +69,7 @@ class ShellServerTest {
     }
 
     private ShellServer server() throws IOException {
-        Commands table = new Commands(List.of(), List::of);
+        CommandResolver table = new CommandResolver(List.of(), List::of);
         Completer completer = new Completer(() -> table, new CompleterTest.FixedVocabulary());
         ShellServer server = new ShellServer(state, processor, () -> table, completer, () -> "carousel 1.2.3\nnode1");
         opened.add(server);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.filter.Filters;
 import carousel.shell.internal.filter.ScriptCommands;
-import carousel.shell.internal.interpreter.Commands;
+import carousel.shell.internal.interpreter.CommandResolver;
 import carousel.shell.internal.interpreter.Interpreter;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
@@ -27,13 +27,13 @@ public final class TestShell implements AutoCloseable {
     private final ThreadIOImpl threadIo = new ThreadIOImpl();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final Commands commands;
+    private final CommandResolver commands;
 
     public final CommandProcessorImpl processor = new CommandProcessorImpl(threadIo);
     public final CommandSession session = processor.createSession(InputStream.nullInputStream(), out, err);
 
     public TestShell(List<Builtin> more) {
-        commands = new Commands(
+        commands = new CommandResolver(
                 Stream.of(Filters.builtins(), ScriptCommands.builtins(), more)
                         .flatMap(List::stream)
                         .toList(),

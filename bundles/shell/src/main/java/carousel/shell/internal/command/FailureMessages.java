@@ -6,8 +6,8 @@ import carousel.text.log.Futures;
 import java.nio.file.FileSystemException;
 
 /** Converts failures to error messages. */
-public final class Messages {
-    private Messages() {}
+public final class FailureMessages {
+    private FailureMessages() {}
 
     /** Returns the failure's message, or a message with its class name if it has none. */
     public static String of(Throwable failure) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Displays a node's status repeatedly. On a terminal it redraws one page at each interval and on each change. Otherwise
  * it prints one page, or one line of JSON, per interval.
  */
-final class Watch {
+final class StatusWatch {
     /** How often the node is polled for changes that need an immediate redraw. */
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -62,7 +62,7 @@ final class Watch {
     private final ZoneId zone;
     private final ToolOutput output;
 
-    Watch(Source source, Clock clock, WatchOptions options, Screen screen, ZoneId zone, ToolOutput output) {
+    StatusWatch(Source source, Clock clock, WatchOptions options, Screen screen, ZoneId zone, ToolOutput output) {
         this.source = source;
         this.clock = clock;
         this.options = options;

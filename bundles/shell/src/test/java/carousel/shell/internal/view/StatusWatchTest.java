@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests the live view with a clock that advances only when the view sleeps. */
-class WatchTest {
+class StatusWatchTest {
     private static final Screen TERMINAL = new Screen(24, 100, false);
 
     private final List<Long> waits = new ArrayList<>();
@@ -36,7 +36,7 @@ class WatchTest {
     private int failAfter = Integer.MAX_VALUE;
     private long changeAt = Long.MAX_VALUE;
 
-    private final Watch.Clock pace = new Watch.Clock() {
+    private final StatusWatch.Clock pace = new StatusWatch.Clock() {
         @Override
         public long nanos() {
             return nanos;
@@ -84,7 +84,7 @@ class WatchTest {
 
     private Outcome watch(Screen screen, String... arguments) throws InterruptedException {
         return ToolRecorder.record(output ->
-                new Watch(this::take, pace, WatchOptions.parse(arguments), screen, ZoneOffset.UTC, output).run());
+                new StatusWatch(this::take, pace, WatchOptions.parse(arguments), screen, ZoneOffset.UTC, output).run());
     }
 
     @Test

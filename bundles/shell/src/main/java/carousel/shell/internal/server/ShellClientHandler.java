@@ -1,7 +1,7 @@
 package carousel.shell.internal.server;
 
 import carousel.api.process.DaemonThreads;
-import carousel.shell.internal.interpreter.Commands;
+import carousel.shell.internal.interpreter.CommandResolver;
 import carousel.text.ShellFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves one client of the shell server. Its thread reads frames; two more threads run commands and write frames. */
-final class Connection implements Runnable {
+final class ShellClientHandler implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final SocketChannel channel;
@@ -22,10 +22,10 @@ final class Connection implements Runnable {
     private final FrameWriter writer;
     private final CommandRunner runner;
 
-    Connection(
+    ShellClientHandler(
             SocketChannel channel,
             CommandProcessor processor,
-            Supplier<Commands> commands,
+            Supplier<CommandResolver> commands,
             Completer completer,
             Supplier<String> hello) {
         this.channel = channel;

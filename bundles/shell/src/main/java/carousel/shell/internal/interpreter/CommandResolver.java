@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.apache.felix.service.command.CommandSession;
 
 /** Finds commands by name, among the built-in ones and those of the running bundles. Thread-safe. */
-public final class Commands {
+public final class CommandResolver {
     private static final String OWN_SCOPE = "carousel:";
 
     /** Built-in commands replace those of Felix, but give way to the commands of all other bundles. */
@@ -30,7 +30,7 @@ public final class Commands {
     private final Supplier<List<String>> installedBundles;
 
     /** Creates the table, and adds the command {@code help}. */
-    public Commands(List<Builtin> commands, Supplier<List<String>> installedBundles) {
+    public CommandResolver(List<Builtin> commands, Supplier<List<String>> installedBundles) {
         this.installedBundles = installedBundles;
         commands.forEach(this::add);
         add(new HelpCommand(this).builtin());
