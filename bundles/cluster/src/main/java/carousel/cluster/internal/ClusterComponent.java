@@ -6,6 +6,20 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
+import carousel.cluster.internal.net.AdmissionRequest;
+import carousel.cluster.internal.net.JoinClient;
+import carousel.cluster.internal.net.JoinToken;
+import carousel.cluster.internal.protocol.Edits;
+import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ClusterMember;
+import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.ListedNode;
+import carousel.cluster.internal.store.LocalDisk;
+import carousel.cluster.internal.store.MemberState;
+import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.OtherManagers;
+import carousel.cluster.internal.store.Revision;
 import carousel.tls.NodeIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +44,7 @@ import org.slf4j.LoggerFactory;
         service = {ClusterComponent.class, QuorumListener.class},
         immediate = true)
 public final class ClusterComponent implements QuorumListener {
-    static final String NOT_MANAGED = "\"carousel cluster\" does not manage this node. Create a cluster with \"carousel"
+    public static final String NOT_MANAGED = "\"carousel cluster\" does not manage this node. Create a cluster with \"carousel"
             + " cluster init\", or take over the existing one with \"carousel cluster adopt\".";
 
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
@@ -93,15 +107,15 @@ public final class ClusterComponent implements QuorumListener {
         }
     }
 
-    NodeStore store() {
+    public NodeStore store() {
         return store;
     }
 
-    boolean isManaged() {
+    public boolean isManaged() {
         return node != null || !startProblem.isEmpty();
     }
 
-    ManagedNode node() throws ClusterException {
+    public ManagedNode node() throws ClusterException {
         ManagedNode current = node;
         if (current == null) {
             throw new ClusterException(
@@ -115,7 +129,7 @@ public final class ClusterComponent implements QuorumListener {
      *
      * @param token a token from the member at {@code address}, or null on the first node
      */
-    synchronized void adopt(String address, @Nullable JoinToken token, int port) throws ClusterException {
+    public synchronized void adopt(String address, @Nullable JoinToken token, int port) throws ClusterException {
         if (node != null) {
             throw new ClusterException("This node is already managed. To start over, delete " + store.directory()
                     + " and restart the node.");

@@ -1,5 +1,13 @@
 package carousel.cluster.internal;
 
+import carousel.cluster.internal.protocol.ConfiguredVotes;
+import carousel.cluster.internal.protocol.MemberReplies;
+import carousel.cluster.internal.protocol.MemberReply;
+import carousel.cluster.internal.protocol.NodeRuntime;
+import carousel.cluster.internal.store.ClusterMember;
+import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.ListedNode;
+import carousel.cluster.internal.store.Revision;
 import carousel.text.Json.JsonObject;
 import carousel.text.TextTable;
 import java.util.ArrayList;
@@ -11,13 +19,13 @@ import java.util.Optional;
  *
  * @param problems the local node's problems, apart from those in its reply
  */
-record ClusterStatus(MemberReplies replies, int localId, NodeRuntime.Ring ring, int validTokens, List<String> problems) {
+public record ClusterStatus(MemberReplies replies, int localId, NodeRuntime.Ring ring, int validTokens, List<String> problems) {
     private static final String CURRENT = "current";
 
     /**
      * Returns whether this node has its vote, and every responding voter is in the ring with the same configuration.
      */
-    boolean isSettled() {
+    public boolean isSettled() {
         return state(localId).equals(CURRENT)
                 && replies.revision().voterIds().stream()
                         .filter(replies.succeeded()::contains)
@@ -62,7 +70,7 @@ record ClusterStatus(MemberReplies replies, int localId, NodeRuntime.Ring ring, 
         return messages;
     }
 
-    String text() {
+    public String text() {
         ConfigText text = replies.revision().text();
         TextTable table = new TextTable("Id", "Name", "Addresses", "Votes", "In ring", "Version", "State");
         for (ListedNode node : ListedNode.all(text)) {
@@ -87,7 +95,7 @@ record ClusterStatus(MemberReplies replies, int localId, NodeRuntime.Ring ring, 
         return String.join("\n", lines);
     }
 
-    String json() {
+    public String json() {
         ConfigText text = replies.revision().text();
         List<JsonObject> nodes = new ArrayList<>();
         for (ListedNode node : ListedNode.all(text)) {

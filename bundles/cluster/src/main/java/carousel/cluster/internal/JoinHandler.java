@@ -1,5 +1,16 @@
 package carousel.cluster.internal;
 
+import carousel.cluster.internal.net.AdmissionReply;
+import carousel.cluster.internal.net.AdmissionRequest;
+import carousel.cluster.internal.net.TlsConnection;
+import carousel.cluster.internal.net.TlsListener;
+import carousel.cluster.internal.protocol.ChangeOptions;
+import carousel.cluster.internal.protocol.Edits;
+import carousel.cluster.internal.protocol.NodeRuntime;
+import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Revision;
 import carousel.text.Printable;
 import java.io.IOException;
 import java.nio.file.Files;

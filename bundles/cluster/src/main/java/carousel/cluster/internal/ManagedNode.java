@@ -1,5 +1,24 @@
 package carousel.cluster.internal;
 
+import carousel.cluster.internal.net.AdmissionRequest;
+import carousel.cluster.internal.net.JoinToken;
+import carousel.cluster.internal.net.LocalAddresses;
+import carousel.cluster.internal.net.TlsConnection;
+import carousel.cluster.internal.net.TlsListener;
+import carousel.cluster.internal.net.TlsNetwork;
+import carousel.cluster.internal.net.Tokens;
+import carousel.cluster.internal.protocol.ChangeCoordinator;
+import carousel.cluster.internal.protocol.ChangeOptions;
+import carousel.cluster.internal.protocol.ChangeParticipant;
+import carousel.cluster.internal.protocol.MemberReplies;
+import carousel.cluster.internal.protocol.MemberReply;
+import carousel.cluster.internal.protocol.MemberRequest;
+import carousel.cluster.internal.protocol.NodeRuntime;
+import carousel.cluster.internal.store.ClusterCodec;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.MemberState;
+import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Revision;
 import carousel.tls.NodeIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * Runs the change protocol on a member: its two listeners, its commands and the recovery in the background. It has no
  * timer while all members are up to date and no token is valid. Thread-safe.
  */
-final class ManagedNode implements AutoCloseable {
+public final class ManagedNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
 
     /** How long an initiator has to finish its change, and the ring to settle, before this node intervenes. */
@@ -88,11 +107,11 @@ final class ManagedNode implements AutoCloseable {
         }
     }
 
-    ChangeParticipant participant() {
+    public ChangeParticipant participant() {
         return participant;
     }
 
-    Tokens tokens() {
+    public Tokens tokens() {
         return tokens;
     }
 
@@ -128,7 +147,7 @@ final class ManagedNode implements AutoCloseable {
         return reply;
     }
 
-    Revision change(ChangeCoordinator.Edit edit, ChangeOptions options, Consumer<String> output) throws ClusterException {
+    public Revision change(ChangeCoordinator.Edit edit, ChangeOptions options, Consumer<String> output) throws ClusterException {
         if (!commandPermit.tryAcquire()) {
             throw new ClusterException(ChangeParticipant.CONCURRENT_CHANGE);
         }
@@ -197,7 +216,7 @@ final class ManagedNode implements AutoCloseable {
     }
 
     /** Makes the listeners follow this node's addresses, and closes the join listener when no token is valid. */
-    synchronized void updateListeners() {
+    public synchronized void updateListeners() {
         Revision current = participant.committed();
         List<String> problems = new ArrayList<>();
         List<InetAddress> addresses = new ArrayList<>();
@@ -224,22 +243,22 @@ final class ManagedNode implements AutoCloseable {
         listenerProblems = problems;
     }
 
-    JoinToken issueToken(Duration lifetime) throws ClusterException {
+    public JoinToken issueToken(Duration lifetime) throws ClusterException {
         JoinToken token = tokens.issue(identity.fingerprint(), lifetime);
         updateListeners();
         return token;
     }
 
-    List<String> listenerProblems() {
+    public List<String> listenerProblems() {
         return listenerProblems;
     }
 
-    ClusterStatus status() {
+    public ClusterStatus status() {
         return awaitSettled(Duration.ZERO);
     }
 
     /** Returns the status as soon as it is settled, or after the timeout. */
-    ClusterStatus awaitSettled(Duration timeout) {
+    public ClusterStatus awaitSettled(Duration timeout) {
         long startNanos = System.nanoTime();
         ClusterStatus status = query();
         while (!status.isSettled()

@@ -2,6 +2,7 @@ package carousel.cluster.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.Node;
+import carousel.cluster.internal.store.ClusterException;
 import carousel.text.log.Futures;
 import java.time.Duration;
 import java.util.Comparator;

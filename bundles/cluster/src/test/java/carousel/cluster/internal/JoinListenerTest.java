@@ -5,6 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.process.DaemonThreads;
+import carousel.cluster.internal.command.InitialConfiguration;
+import carousel.cluster.internal.net.AdmissionRequest;
+import carousel.cluster.internal.net.JoinClient;
+import carousel.cluster.internal.net.JoinToken;
+import carousel.cluster.internal.net.TlsConnection;
+import carousel.cluster.internal.protocol.ChangeOptions;
+import carousel.cluster.internal.protocol.MemberReply;
+import carousel.cluster.internal.protocol.MemberRequest;
+import carousel.cluster.internal.protocol.SimulatedNodeRuntime;
+import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ClusterMember;
+import carousel.cluster.internal.store.LocalDisk;
+import carousel.cluster.internal.store.MemberState;
+import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Revision;
 import carousel.tls.NodeIdentity;
 import java.io.IOException;
 import java.net.BindException;
@@ -28,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Joins a member over TLS on the loopback interface. */
 @Timeout(120)
-class JoinListenerTest {
+public class JoinListenerTest {
     private static final String ADDRESS = "127.0.0.1";
     private static final Duration LONG = Duration.ofMinutes(10);
 
@@ -38,7 +54,7 @@ class JoinListenerTest {
     private int port;
 
     /** Returns a free port whose successor is free too. Both are below the range for outgoing connections. */
-    static int freePorts() throws IOException {
+    public static int freePorts() throws IOException {
         for (int port = 20_000 + (int) (ProcessHandle.current().pid() % 5000) * 2; port < 32_000; port += 2) {
             try {
                 new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();

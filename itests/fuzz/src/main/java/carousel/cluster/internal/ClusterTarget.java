@@ -1,5 +1,18 @@
 package carousel.cluster.internal;
 
+import carousel.cluster.internal.command.InitialConfiguration;
+import carousel.cluster.internal.net.AdmissionReply;
+import carousel.cluster.internal.net.AdmissionRequest;
+import carousel.cluster.internal.protocol.Edits;
+import carousel.cluster.internal.protocol.MemberReply;
+import carousel.cluster.internal.protocol.MemberRequest;
+import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterCodec;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ClusterMember;
+import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.ListedNode;
+import carousel.cluster.internal.store.Revision;
 import carousel.itest.fuzz.Input;
 import carousel.itest.fuzz.Violation;
 import java.io.IOException;

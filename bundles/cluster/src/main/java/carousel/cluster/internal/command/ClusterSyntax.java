@@ -1,0 +1,112 @@
+package carousel.cluster.internal.command;
+
+import carousel.cluster.internal.store.Revision;
+import carousel.text.Printable;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The syntax of {@code carousel cluster}, shared by the node's command and by the program for new machines. */
+final class ClusterSyntax {
+    static final String HELP = """
+            Creates a cluster and changes its configuration on all nodes.
+
+            Usage:
+              cluster init [--cluster-name NAME] [--tokens COUNT]
+                  Create an encrypted one-node cluster on this machine, and print join commands.
+              cluster join ADDRESS TOKEN
+                  Add this machine to a cluster. With the TOKEN "-", read it from standard input.
+              cluster token [--revoke] [--json]
+                  Print a new join command.
+              cluster [status] [--wait] [--json]
+                  Show the configuration version of each node, and the votes.
+              cluster remove NODE... [--dry-run] [--overwrite]
+                  Stop other nodes and remove them.
+              cluster add-link NODE=ADDRESS... [--dry-run] [--overwrite]
+                  Add a link, with an address for every node.
+              cluster remove-link NUMBER [--dry-run] [--overwrite]
+                  Remove a link.
+              cluster rotate-key [--dry-run] [--overwrite]
+                  Replace the cluster key.
+              cluster apply FILE [--dry-run] [--overwrite]
+                  Make FILE the corosync.conf of all nodes.
+              cluster adopt [ADDRESS] [TOKEN]
+                  Manage a running node of an existing cluster. The first node needs no token.
+
+            A change is validated on all running nodes and needs a majority of the nodes. A node that is down
+            catches up when it returns. Open UDP port 5405 and TCP ports 5420 and 5421 between the nodes.
+
+            Options:
+              --cluster-name NAME       Name the cluster (default: carousel).
+              --tokens COUNT            Print this many join commands (default: 2).
+              --name NAME               init, join: name this node (default: the host name).
+              --address ADDRESSES       init, join: use these addresses, one per link, separated by commas.
+              -c, --configuration FILE  init, join: write this corosync.conf, and do not start the service.
+              --no-start                init, join: do not enable and start corosync.service.
+              --port PORT               init, join, adopt: use this TCP port and the next (default: 5420).
+              --ttl SECONDS             init, token: let tokens expire after this time (default: 900).
+              --revoke                  Invalidate all tokens of this node instead.
+              --wait                    Wait up to 60 s until all running nodes are current, or fail.
+              --dry-run                 Validate the change and show its effect, but do not make it.
+              --overwrite               Replace files that were edited by hand, and keep backups.
+              --force                   init, join: replace an existing configuration. remove: proceed
+                                        without a majority. Any change: accept the risk that it reported.
+              --json                    Print JSON.
+
+            Examples:
+              cluster init --cluster-name shop --address 192.0.2.1
+              cluster add-link node1=198.51.100.1 node2=198.51.100.2
+              cluster apply new.conf --dry-run
+              cluster remove node3""";
+
+    private static final List<String> SETUP = List.of("init", "join");
+
+    /** The subcommands of the options for which the usage lines are too short. */
+    private static final Map<String, List<String>> SUBCOMMANDS = Map.of(
+            "--name",
+            SETUP,
+            "--address",
+            SETUP,
+            "--configuration",
+            SETUP,
+            "--no-start",
+            SETUP,
+            "--port",
+            List.of("init", "join", "adopt"),
+            "--ttl",
+            List.of("init", "token"));
+
+    private ClusterSyntax() {}
+
+    static CommandLine parse(String... arguments) throws CommandFailure {
+        CommandLine line = CommandLine.parse(HELP, arguments);
+        for (Map.Entry<String, List<String>> option : SUBCOMMANDS.entrySet()) {
+            if (!line.isHelp()
+                    && line.has(option.getKey())
+                    && !option.getValue().contains(line.subcommand())) {
+                throw line.usageError(option.getKey() + " applies only to " + String.join(", ", option.getValue()));
+            }
+        }
+        return line;
+    }
+
+    static int port(CommandLine line) throws CommandFailure {
+        return (int) line.number("--port", 1, 65_534, Revision.DEFAULT_PORT);
+    }
+
+    static Duration tokenLifetime(CommandLine line) throws CommandFailure {
+        return Duration.ofSeconds(line.number("--ttl", 1, 86_400, 900));
+    }
+
+    static String describe(Duration time) {
+        return time.toMinutes() >= 2 ? time.toMinutes() + " minutes" : time.toSeconds() + " s";
+    }
+
+    /** Removes control characters from text that may come from a file or another node, but keeps its lines. */
+    static String printable(String text) {
+        return text.lines().map(Printable::of).collect(Collectors.joining("\n"));
+    }
+}

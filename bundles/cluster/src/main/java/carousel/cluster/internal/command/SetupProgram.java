@@ -1,0 +1,316 @@
+package carousel.cluster.internal.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import carousel.cluster.internal.net.AdmissionReply;
+import carousel.cluster.internal.net.AdmissionRequest;
+import carousel.cluster.internal.net.JoinClient;
+import carousel.cluster.internal.net.JoinToken;
+import carousel.cluster.internal.net.LocalAddresses;
+import carousel.cluster.internal.net.Tokens;
+import carousel.cluster.internal.protocol.ConfiguredVotes;
+import carousel.cluster.internal.protocol.Edits;
+import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ClusterMember;
+import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.ListedNode;
+import carousel.cluster.internal.store.LocalDisk;
+import carousel.cluster.internal.store.MemberState;
+import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.OtherManagers;
+import carousel.cluster.internal.store.Revision;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
+import carousel.tls.NodeIdentity;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+
+/** The program behind {@code carousel cluster init} and {@code join}. It runs without a node or an OSGi framework. */
+public final class SetupProgram {
+    private static final Path DEFAULT_CONFIGURATION = Path.of("/etc/corosync/corosync.conf");
+
+    private final CommandLine line;
+    private final InstalledDistribution installation;
+    private final NodeStore store;
+    private final String keyFile;
+    private final String name;
+    private final boolean startsService;
+    private final NodeIdentity identity = NodeIdentity.generate();
+
+    private SetupProgram(CommandLine line, InstalledDistribution installation) throws ClusterException {
+        this.line = line;
+        this.installation = installation;
+        Path file = line.value("--configuration")
+                .map(Path::of)
+                .orElse(DEFAULT_CONFIGURATION)
+                .toAbsolutePath()
+                .normalize();
+        if (file.getParent() == null || !file.toString().matches("[^{}\\p{Cntrl}]+")) {
+            throw new ClusterException(
+                    "--configuration needs the path of a file, without braces or control characters.");
+        }
+        store = new NodeStore(new LocalDisk(), file);
+        keyFile = file.equals(DEFAULT_CONFIGURATION)
+                ? ""
+                : file.resolveSibling("authkey").toString();
+        name = ListedNode.checkName(line.value("--name").orElse(shortName(hostName())));
+        startsService = !line.has("--configuration") && !line.has("--no-start") && installation.hasService();
+    }
+
+    /** Exits with 0 on success and 1 otherwise. The system property {@code carousel.home} names the distribution. */
+    public static void main(String[] arguments) {
+        try {
+            CommandLine line = ClusterSyntax.parse(arguments);
+            if (line.isHelp() || !List.of("init", "join").contains(line.subcommand())) {
+                print(ClusterSyntax.HELP);
+                System.exit(line.isHelp() || arguments.length == 0 ? 0 : 1);
+            }
+            new SetupProgram(line, new InstalledDistribution(Path.of(System.getProperty("carousel.home", "")))).run();
+        } catch (ClusterException | CommandFailure e) {
+            System.err.println(ClusterSyntax.printable(String.valueOf(e.getMessage())));
+            System.exit(1);
+        }
+    }
+
+    private static void print(String text) {
+        System.out.println(ClusterSyntax.printable(text));
+    }
+
+    private void run() throws ClusterException, CommandFailure {
+        checkUnconfigured();
+        try {
+            Files.createDirectories(store.directory());
+            Files.setPosixFilePermissions(store.directory(), PosixFilePermissions.fromString("rwx------"));
+            try (FileChannel lock = FileChannel.open(
+                    store.directory().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                if (lock.tryLock() == null) {
+                    throw new ClusterException(
+                            "Another \"carousel cluster init\" or \"join\" is running on this machine.");
+                }
+                checkUnconfigured(); // Another process may have finished since the first check.
+                if (line.subcommand().equals("init")) {
+                    init();
+                } else {
+                    join();
+                }
+            }
+        } catch (IOException e) {
+            throw new ClusterException(LocalDisk.failure("write", store.directory(), e)
+                            .reason() + " Run the command as root, or choose another file with --configuration.");
+        }
+    }
+
+    private void checkUnconfigured() throws ClusterException {
+        OtherManagers.check(store, NodeStore.keyFile(keyFile));
+        if (line.has("--force") || store.isSetupUnfinished()) {
+            return;
+        }
+        if (Files.exists(store.stateFile())) {
+            throw new ClusterException("This machine already belongs to a cluster. Start its node, and see \"carousel "
+                    + "cluster status\". To replace its configuration, remove it from that cluster or "
+                    + "use --force.");
+        }
+        boolean isReal = Files.exists(store.configuration())
+                && store.currentText().filter(InitialConfiguration::isExample).isEmpty();
+        if (isReal || Files.exists(NodeStore.keyFile(keyFile))) {
+            throw new ClusterException((isReal ? store.configuration() : NodeStore.keyFile(keyFile))
+                    + " already exists. To manage the existing cluster, use \"carousel cluster adopt\"."
+                    + " To replace the file and keep a backup, use --force.");
+        }
+    }
+
+    private void init() throws ClusterException, CommandFailure {
+        long tokenCount = line.number("--tokens", 0, Tokens.MAX_VALID, 2);
+        Duration lifetime = ClusterSyntax.tokenLifetime(line);
+        List<String> addresses = line.has("--address") ? givenAddresses() : List.of(LocalAddresses.choose());
+        ConfigText text = InitialConfiguration.create(
+                line.value("--cluster-name").orElse("carousel"), UUID.randomUUID(), name, addresses);
+        Revision revision = Revision.first(
+                NodeStore.localText(text, keyFile),
+                Bytes.random(new SecureRandom(), Revision.KEY_BYTES),
+                new ClusterMember(1, identity.fingerprint(), ClusterMember.Role.VOTER),
+                ClusterSyntax.port(line));
+        checkUsable(revision, addresses);
+        List<String> notices = write(revision, 1, false);
+        Tokens tokens = new Tokens(store, System::currentTimeMillis);
+        List<String> commands = new ArrayList<>();
+        while (commands.size() < tokenCount) {
+            commands.add("    " + tokens.issue(identity.fingerprint(), lifetime).command("join", revision, 1));
+        }
+        print("Created cluster \"" + text.clusterName() + "\" with node " + name + " (id 1) at "
+                + String.join(", ", addresses) + ".");
+        notices.forEach(SetupProgram::print);
+        start();
+        print("Open UDP port 5405" + (addresses.size() > 1 ? " to " + (5404 + addresses.size()) : "")
+                + " and TCP ports " + revision.port() + " and " + revision.joinPort() + " between the nodes.");
+        if (!commands.isEmpty()) {
+            print("Run one of these commands on each new machine. Each works once, for "
+                    + ClusterSyntax.describe(lifetime) + ":");
+            commands.forEach(SetupProgram::print);
+        }
+        print("\"carousel cluster token\" prints another join command.");
+    }
+
+    private void join() throws ClusterException, CommandFailure, IOException {
+        String tokenText = line.operands().get(1);
+        if (tokenText.equals("-")) {
+            tokenText = Objects.requireNonNullElse(
+                    new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine(), "");
+        }
+        List<String> addresses = givenAddresses();
+        AdmissionReply reply;
+        try (JoinClient client = new JoinClient(
+                line.operands().get(0), ClusterSyntax.port(line), JoinToken.parse(tokenText), identity)) {
+            if (addresses.isEmpty()) {
+                addresses = List.of(client.localAddress());
+            }
+            checkUsable(
+                    client.request(AdmissionRequest.Kind.PREVIEW, name, addresses, "")
+                            .granted(),
+                    addresses);
+            reply = client.request(AdmissionRequest.Kind.JOIN, name, addresses, "");
+        }
+        Revision revision = reply.granted();
+        int nodeId = ListedNode.named(revision.text(), name).id();
+        List<String> notices = write(revision, nodeId, reply.isPrivate());
+        print("Joined cluster \"" + revision.text().clusterName() + "\" as node " + name + " (id " + nodeId + ") at "
+                + String.join(", ", addresses) + ".");
+        notices.forEach(SetupProgram::print);
+        if (ConfiguredVotes.isTwoNode(revision.text())) {
+            print("quorum.two_node is removed when a third node gets its vote.");
+        }
+        start();
+        if (startsService) {
+            print(installation.awaitVote());
+        } else {
+            print("The node gets its vote when it is in the ring. \"carousel cluster status --wait\" waits for that.");
+            ConfiguredVotes.advice(Edits.promote(revision, nodeId).text()).ifPresent(SetupProgram::print);
+        }
+    }
+
+    private List<String> givenAddresses() throws ClusterException {
+        List<String> addresses = line.values("--address").stream()
+                .flatMap(value -> Arrays.stream(value.split(",", -1)))
+                .map(String::strip)
+                .toList();
+        if (addresses.size() > ListedNode.MAX_LINKS) {
+            throw new ClusterException("A node can have at most " + ListedNode.MAX_LINKS + " addresses.");
+        }
+        for (String address : addresses) {
+            LocalAddresses.resolve(ListedNode.checkAddress(address));
+        }
+        return addresses;
+    }
+
+    /** Checks that a node could start here with this revision, before anything is changed on any machine. */
+    private void checkUsable(Revision revision, List<String> addresses) throws ClusterException {
+        for (ListedNode node : ListedNode.all(revision.text())) {
+            // The service finds its entry by the host name before it considers the addresses.
+            if (startsService
+                    && !name.equals(hostName())
+                    && !node.name().equals(name)
+                    && shortName(node.name()).equals(shortName(hostName()))) {
+                throw new ClusterException("This machine has the same host name as the node " + node.name()
+                        + ". Change it with hostnamectl first.");
+            }
+        }
+        boolean isStoppedLater = startsService && Files.exists(store.stateFile());
+        for (String address : isStoppedLater ? List.<String>of() : addresses) {
+            checkPortIsFree(address, revision.port());
+            checkPortIsFree(address, revision.joinPort());
+        }
+        Path candidate = store.configuration().resolveSibling(".corosync.conf.new");
+        Path candidateKey = store.directory().resolve("candidate-key");
+        try {
+            store.disk().write(candidateKey, new Bytes(new byte[Revision.KEY_BYTES]), NodeStore.PRIVATE);
+            store.disk()
+                    .write(
+                            candidate,
+                            NodeStore.localText(revision.text(), candidateKey.toString())
+                                    .bytes(),
+                            NodeStore.PRIVATE);
+            installation.check(candidate, name);
+        } finally {
+            store.disk().delete(candidate);
+            store.disk().delete(candidateKey);
+        }
+    }
+
+    private static void checkPortIsFree(String address, int port) throws ClusterException {
+        try {
+            new ServerSocket(port, 1, LocalAddresses.resolve(address).get(0)).close();
+        } catch (IOException e) {
+            throw new ClusterException("Cannot listen on TCP port " + port + " of " + address + ": " + e.getMessage()
+                    + ". Stop the node or program that uses it.");
+        }
+    }
+
+    /**
+     * Writes the files, and returns notices about backups. Once corosync.conf exists, a starting node can do the rest.
+     */
+    private List<String> write(Revision revision, int nodeId, boolean isPrivate) throws ClusterException {
+        if (startsService) {
+            installation.stopService();
+        }
+        List<String> notices = new ArrayList<>();
+        store.disk().delete(store.tokenFile());
+        // The new files must not inherit the permissions of the old ones.
+        for (Path file : List.of(store.stateFile(), store.configuration(), NodeStore.keyFile(keyFile))) {
+            store.moveAside(file, ".backup")
+                    .ifPresent(backup -> notices.add("Saved the previous " + file + " as " + backup + "."));
+        }
+        MemberState state = store.save(
+                MemberState.initial(new MemberState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision));
+        if (isPrivate) {
+            store.disk()
+                    .write(
+                            store.configuration(),
+                            NodeStore.localText(revision.text(), keyFile).bytes(),
+                            NodeStore.PRIVATE);
+        }
+        store.install(state, notices::add);
+        return notices;
+    }
+
+    private void start() throws ClusterException {
+        if (startsService) {
+            installation.startService();
+            print("Enabled and started corosync.service.");
+        } else {
+            print("Start the node:\n    " + quoted(installation.program("carousel")) + " node -c "
+                    + quoted(store.configuration().toString()) + " --node " + name);
+        }
+    }
+
+    private static String quoted(String argument) {
+        return argument.matches("[\\w./-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
+    }
+
+    private static String shortName(String hostName) {
+        return hostName.replaceFirst("\\..*", "");
+    }
+
+    private static String hostName() throws ClusterException {
+        Path file = Path.of("/proc/sys/kernel/hostname");
+        try {
+            return String.join("", Files.readAllLines(file));
+        } catch (IOException e) {
+            throw LocalDisk.failure("read", file, e);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package carousel.cluster.internal.net;
+
+import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterCodec;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+
+/**
+ * A request to the join listener.
+ *
+ * @param addresses the new node's address on each link, separated by commas
+ * @param filesDigest for an adoption, the result of {@link Edits#filesDigest} on the node
+ */
+public record AdmissionRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest) implements ClusterCodec.Writer {
+    public static final int MAX_BYTES = 4096;
+
+    public enum Kind {
+        /** Returns the configuration that a join would produce, without the key, so that the new node can check it. */
+        PREVIEW,
+        JOIN,
+        ADOPT
+    }
+
+    @Override
+    public void write(DataOutputStream out) throws IOException {
+        out.writeUTF(kind.name());
+        ClusterCodec.writeBytes(out, secret);
+        out.writeUTF(name);
+        out.writeUTF(addresses);
+        out.writeUTF(filesDigest);
+    }
+
+    public static AdmissionRequest read(DataInputStream in) throws IOException {
+        return new AdmissionRequest(
+                ClusterCodec.readEnum(in, Kind.class),
+                ClusterCodec.readBytes(in, JoinToken.SECRET_BYTES),
+                in.readUTF(),
+                in.readUTF(),
+                in.readUTF());
+    }
+}

@@ -1,0 +1,207 @@
+package carousel.cluster.internal.protocol;
+
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.Revision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Leads a change through its steps, and finishes the changes that other nodes left. Use it from one thread at a time.
+ */
+public final class ChangeCoordinator {
+    /** Computes the desired state from the current one. */
+    public interface Edit {
+        Revision apply(Revision base) throws ClusterException;
+    }
+
+    private final ChangeParticipant local;
+    private final Network network;
+    private final NodeRuntime host;
+    private final RandomGenerator random;
+    private final RevisionAgreement agreement;
+
+    public ChangeCoordinator(ChangeParticipant local, Network network, NodeRuntime host, RandomGenerator random) {
+        this.local = local;
+        this.network = network;
+        this.host = host;
+        this.random = random;
+        agreement = new RevisionAgreement(local, network);
+    }
+
+    /**
+     * Catches up with the other members, finishes an interrupted change, and requests this node's vote after a join.
+     *
+     * @return the members' status before the last two steps
+     */
+    public MemberReplies recover() throws ClusterException {
+        MemberReplies status = agreement.synchronise();
+        Revision base = status.revision();
+        Revision pending = local.state().vote().accepted();
+        if (pending != null && pending.sequence() == base.sequence() + 1) {
+            finish(status, agreement.decide(status, pending, false));
+        } else if (!local.isVoter()
+                && base.voterIds().stream()
+                                .filter(host.ring().members()::contains)
+                                .count()
+                        >= RevisionAgreement.majority(base)) {
+            change(current -> Edits.promote(current, local.nodeId()), ChangeOptions.NONE, line -> {});
+        }
+        return status;
+    }
+
+    private void finish(MemberReplies status, Revision decided) throws ClusterException {
+        agreement.send(MemberRequest.Kind.COMMIT, decided, status.succeeded());
+        agreement.synchronise();
+    }
+
+    /** Makes a change on all nodes, and returns the resulting revision. */
+    public Revision change(Edit edit, ChangeOptions options, Consumer<String> output) throws ClusterException {
+        MemberReplies status = agreement.synchronise();
+        Revision base = status.revision();
+        Revision edited = edit.apply(base);
+        boolean isClean = status.where(reply -> reply.isOk()
+                        && (!reply.text().isEmpty()
+                                || !reply.isUpToDate(base)
+                                || reply.progress().acceptedBallot() != 0))
+                .isEmpty();
+        if (edited.equals(base) && isClean && status.succeeded().size() >= RevisionAgreement.majority(base)) {
+            output.accept("The cluster already has this configuration (config_version "
+                    + base.text().version() + ").");
+            return base;
+        }
+        Revision next = successor(base, edited);
+        Preflight preflight = new Preflight(status, next, host.ring(), options);
+        preflight.check();
+        validate(preflight, output);
+        preflight.showEffect(output);
+        if (options.isDryRun()) {
+            output.accept("This was a dry run. Nothing was changed.");
+            return next;
+        }
+        Revision decided = agreement.decide(status, next, !preflight.hasMajority());
+        if (!decided.equals(next)) {
+            finish(status, decided);
+            throw new ClusterException(
+                    "Another change was in progress and was applied first. This one was not applied; try again.");
+        }
+        rollOut(preflight, output);
+        return next;
+    }
+
+    private Revision successor(Revision base, Revision edited) throws ClusterException {
+        Revision next = edited.numbered(base.sequence() + 1, random.nextLong());
+        if (edited.text().equals(base.text()) && !edited.members().equals(base.members())) {
+            return next; // An adoption must leave corosync.conf as the unmanaged nodes have it.
+        }
+        ConfigText text = next.text()
+                .withVersion(Math.max(base.text().version(), edited.text().version()) + 1);
+        if (text.bytes().length() > ConfigText.MAX_BYTES) {
+            throw new ClusterException("The configuration would have more than " + ConfigText.MAX_BYTES + " bytes.");
+        }
+        return next.with(text);
+    }
+
+    private void validate(Preflight change, Consumer<String> output) throws ClusterException {
+        Revision base = change.status().revision();
+        MemberReplies replies = network.call(
+                base,
+                change.participants(),
+                new MemberRequest(MemberRequest.Kind.VALIDATE, base.sequence(), 0, change.next(), change.options()));
+        if (!replies.failed().isEmpty()) {
+            throw new ClusterException("The change was rejected. Nothing was changed." + replies.failures());
+        }
+        output.accept("Validated on " + base.names(replies.succeeded()) + ".");
+        replies.messages(replies.succeeded()).forEach(warning -> output.accept("Warning from " + warning));
+    }
+
+    private void rollOut(Preflight change, Consumer<String> output) throws ClusterException {
+        Revision base = change.status().revision();
+        Revision next = change.next();
+        // A removed node may already have stopped, and a promotion would only be attempted again.
+        boolean isReversible = change.removed().isEmpty() && next.voterIds().equals(base.voterIds());
+        MemberReplies replies = agreement.send(MemberRequest.Kind.COMMIT, next, change.participants());
+        replies.messages(replies.succeeded()).forEach(output);
+        if (!replies.succeeded().isEmpty() && (replies.rejected().isEmpty() || !isReversible)) {
+            retire(change, output);
+            replies = activate(replies);
+        }
+        if (!replies.rejected().isEmpty() && isReversible) {
+            throw rollBack(base, replies);
+        }
+        if (!replies.rejected().isEmpty() || replies.succeeded().isEmpty()) {
+            throw ClusterException.undecided(
+                    "The change is decided, but these nodes could not apply it yet. They keep trying."
+                            + replies.failures());
+        }
+        if (replies.failed().isEmpty() && !next.text().equals(base.text())) {
+            try {
+                host.reloadRing();
+            } catch (ClusterException e) {
+                output.accept("Warning: the final reload of the ring failed: " + e.reason());
+            }
+        }
+        List<Integer> absent = new ArrayList<>(next.memberIds());
+        absent.removeAll(replies.succeeded());
+        if (!absent.isEmpty()) {
+            output.accept("Not reachable: " + next.names(absent) + ". A node catches up when it returns.");
+        }
+        output.accept(
+                "Applied config_version " + next.text().version() + " on " + next.names(replies.succeeded()) + ".");
+    }
+
+    /** Reloads this node first. For a key change, that reloads the whole ring, and the others only confirm it. */
+    private MemberReplies activate(MemberReplies committed) {
+        List<Integer> nodes = committed.succeeded();
+        agreement.send(
+                MemberRequest.Kind.ACTIVATE,
+                committed.revision(),
+                nodes.stream().filter(id -> id == local.nodeId()).toList());
+        return committed.updatedBy(agreement.send(MemberRequest.Kind.ACTIVATE, committed.revision(), nodes));
+    }
+
+    private void retire(Preflight change, Consumer<String> output) {
+        Revision base = change.status().revision();
+        List<Integer> running = change.removed().stream()
+                .filter(change.status().succeeded()::contains)
+                .toList();
+        MemberReplies replies = agreement.send(MemberRequest.Kind.RETIRE, base, running);
+        replies.messages(replies.rejected()).forEach(warning -> output.accept("Warning from " + warning));
+        for (int id : change.removed()) {
+            output.accept(
+                    replies.succeeded().contains(id)
+                            ? "Stopped " + base.name(id) + ". Run \"systemctl disable corosync\" there."
+                            : "Could not stop " + base.name(id)
+                                    + ". If it returns, run \"systemctl disable --now corosync\" there.");
+        }
+        if (!change.removed().isEmpty()) {
+            output.accept("A removed machine still knows the cluster key. To replace it, run \"carousel "
+                    + "cluster rotate-key\".");
+        }
+    }
+
+    /** Restores the previous content as a new revision, because a decided revision cannot be withdrawn. */
+    private ClusterException rollBack(Revision previous, MemberReplies failure) {
+        Revision failed = failure.revision();
+        String obstacle = "Another change was applied in the meantime.";
+        try {
+            Revision restored = successor(failed, previous);
+            MemberReplies status =
+                    agreement.send(MemberRequest.Kind.STATUS, failed, failure.byNode().keySet());
+            Revision decided = agreement.decide(status, restored, false);
+            activate(agreement.send(MemberRequest.Kind.COMMIT, decided, status.succeeded()));
+            if (decided.equals(restored)) {
+                return new ClusterException(
+                        "The change failed and was rolled back. The previous configuration is now config_version "
+                                + restored.text().version() + "." + failure.failures());
+            }
+        } catch (ClusterException e) {
+            obstacle = "Too few nodes could store the rollback.";
+        }
+        return ClusterException.undecided("The change failed on some nodes and could not be rolled back. " + obstacle
+                + " Fix the cause, and check with \"carousel cluster status\" that all nodes have the same version."
+                + failure.failures());
+    }
+}

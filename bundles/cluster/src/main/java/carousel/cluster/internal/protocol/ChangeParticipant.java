@@ -1,0 +1,260 @@
+package carousel.cluster.internal.protocol;
+
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.MemberState;
+import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Revision;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes the members' requests on this node. It stores each promise and vote before it responds. Thread-safe. */
+public final class ChangeParticipant {
+    public static final String CONCURRENT_CHANGE =
+            "Another change is in progress, such as a join. Try again when it has finished.";
+
+    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+
+    private final NodeStore store;
+    private final NodeRuntime host;
+
+    // These fields are written with the lock held. Status requests read them without it, so a reload does not delay
+    // them.
+    private volatile MemberState state;
+    private volatile long activeSequence;
+    private volatile boolean isRetired;
+
+    /** Why the last attempt to store, install or reload a decided revision failed, or an empty string. */
+    private volatile String problem = "";
+
+    public ChangeParticipant(NodeStore store, MemberState state, NodeRuntime host) {
+        this.store = store;
+        this.state = state;
+        this.host = host;
+    }
+
+    public MemberState state() {
+        return state;
+    }
+
+    public Revision committed() {
+        return state.committed();
+    }
+
+    public int nodeId() {
+        return state.local().nodeId();
+    }
+
+    public boolean isVoter() {
+        return committed().voterIds().contains(nodeId());
+    }
+
+    public boolean isRetired() {
+        return isRetired;
+    }
+
+    /** Executes a request of the peer that authenticated with this fingerprint. */
+    public MemberReply handle(String fingerprint, MemberRequest request) {
+        // One snapshot serves the check and the status, so a node never receives a revision that has removed it.
+        MemberState snapshot = state;
+        if (isRetired) {
+            return MemberReply.unreachable("It has been removed from the cluster.");
+        }
+        if (!snapshot.committed().trusts(fingerprint)) {
+            return MemberReply.unknownSender(snapshot.committed().sequence());
+        }
+        try {
+            return request.kind() == MemberRequest.Kind.STATUS ? status(snapshot, request) : execute(fingerprint, request);
+        } catch (ClusterException e) {
+            return new MemberReply(MemberReply.Result.REJECTED, e.reason(), progress(state), null);
+        }
+    }
+
+    private MemberReply status(MemberState snapshot, MemberRequest request) throws ClusterException {
+        String text = problem;
+        if (text.isEmpty() && snapshot.isInstalled()) {
+            String edits = String.join("\n", edits(snapshot, null));
+            text = snapshot.equals(state) ? edits : ""; // A concurrent commit also changes the files.
+        }
+        Revision newer = snapshot.committed().sequence() > request.sequence() ? snapshot.committed() : null;
+        return new MemberReply(MemberReply.Result.OK, text, progress(snapshot), newer);
+    }
+
+    private synchronized MemberReply execute(String fingerprint, MemberRequest request) throws ClusterException {
+        if (isRetired || !committed().trusts(fingerprint)) {
+            throw new ClusterException(CONCURRENT_CHANGE);
+        }
+        List<String> warnings = new ArrayList<>();
+        switch (request.kind()) {
+            case VALIDATE -> warnings.addAll(validate(request));
+            case PREPARE -> prepare(request);
+            case ACCEPT -> accept(request);
+            case COMMIT -> warnings.addAll(commit(request.requiredRevision()));
+            case RETIRE -> retire();
+            case ACTIVATE -> activate();
+            case STATUS -> {}
+        }
+        Revision accepted =
+                request.kind() == MemberRequest.Kind.PREPARE ? state.vote().accepted() : null;
+        return new MemberReply(MemberReply.Result.OK, String.join("\n", warnings), progress(state), accepted);
+    }
+
+    private MemberReply.Progress progress(MemberState snapshot) {
+        Revision revision = snapshot.committed();
+        return new MemberReply.Progress(
+                revision.sequence(),
+                revision.id(),
+                revision.text().version(),
+                snapshot.vote().promised(),
+                snapshot.vote().acceptedBallot(),
+                activeSequence == revision.sequence());
+    }
+
+    private List<String> validate(MemberRequest request) throws ClusterException {
+        checkCurrent(request, true);
+        checkNotReassigned();
+        Revision next = request.requiredRevision();
+        if (!state.isInstalled()) {
+            commit(committed());
+        }
+        List<String> edits = request.options().overwrites() ? List.of() : edits(state, next);
+        if (!edits.isEmpty()) {
+            throw new ClusterException(String.join("\n", edits));
+        }
+        String keyFile = state.local().keyFile();
+        return host.validate(
+                NodeStore.localText(next.text(), keyFile),
+                NodeStore.keyFile(keyFile),
+                request.options().isForced());
+    }
+
+    /** Describes the edits by hand or by other tools that the next revision would discard. */
+    private List<String> edits(MemberState snapshot, @Nullable Revision next) throws ClusterException {
+        List<String> edits = new ArrayList<>();
+        if (store.isTextEdited(snapshot)
+                && (next == null
+                        || store.currentText()
+                                .filter(text -> NodeStore.isSameFile(text, next.text()))
+                                .isEmpty())) {
+            edits.add(store.configuration()
+                    + " was edited by hand or by another tool. To keep the edit, run \"carousel cluster apply "
+                    + store.configuration() + "\" on that node. To discard it, make a change with --overwrite.");
+        }
+        if (store.isKeyEdited(snapshot)
+                && (next == null || next.key().equals(snapshot.committed().key()))) {
+            edits.add(NodeStore.keyFile(snapshot.local().keyFile())
+                    + " was replaced by hand or by another tool. Run \"carousel cluster rotate-key\".");
+        }
+        return edits;
+    }
+
+    private void prepare(MemberRequest request) throws ClusterException {
+        MemberState.Vote vote = state.vote();
+        // Rejecting an equal ballot keeps a restarted proposer from using it for a second proposal.
+        checkCurrent(request, request.ballot() > vote.promised());
+        state = store.save(state.with(new MemberState.Vote(request.ballot(), vote.acceptedBallot(), vote.accepted())));
+    }
+
+    private void accept(MemberRequest request) throws ClusterException {
+        checkCurrent(request, request.ballot() >= state.vote().promised());
+        state = store.save(
+                state.with(new MemberState.Vote(request.ballot(), request.ballot(), request.requiredRevision())));
+    }
+
+    private void checkCurrent(MemberRequest request, boolean isBallotCurrent) throws ClusterException {
+        if (request.sequence() > committed().sequence() && !problem.isEmpty()) {
+            throw new ClusterException(problem);
+        }
+        if (request.sequence() != committed().sequence() || !isBallotCurrent) {
+            throw new ClusterException(CONCURRENT_CHANGE);
+        }
+    }
+
+    private void checkNotReassigned() throws ClusterException {
+        if (store.isReassigned(state)) {
+            throw new ClusterException(store.configuration()
+                    + " has another cluster_name, so it is left unchanged. Restore the name, or delete "
+                    + store.directory() + " and restart the node.");
+        }
+    }
+
+    /** Stores a decided revision unless it is old, and completes the installation. Returns notices about backups. */
+    synchronized List<String> commit(Revision revision) throws ClusterException {
+        if (isRetired
+                || revision.member(nodeId()).isEmpty()
+                || !revision.nodeIds().containsAll(revision.memberIds())) {
+            throw new ClusterException("The configuration does not list this node and all other members.");
+        }
+        List<String> notices = new ArrayList<>();
+        try {
+            if (revision.sequence() > committed().sequence()) {
+                state = store.save(new MemberState(state.local(), revision, MemberState.Vote.NONE, state.installed()));
+            }
+            if (!state.isInstalled()) {
+                checkNotReassigned();
+                state = store.install(state, notices::add);
+                problem = "";
+                LOG.info("Wrote config_version {} to {}", committed().text().version(), store.configuration());
+            }
+            return notices;
+        } catch (ClusterException e) {
+            throw remember(e);
+        } finally {
+            notices.forEach(notice -> LOG.warn("{}", notice));
+        }
+    }
+
+    private void activate() throws ClusterException {
+        Revision revision = committed();
+        if (activeSequence == revision.sequence() || host.ring().members().isEmpty()) {
+            return; // A node that is still starting activates the revision when it has formed a ring.
+        }
+        commit(revision);
+        try {
+            // Reloading an edited file would activate settings that the other nodes do not have.
+            if (!host.isRunning(revision) && edits(state, null).isEmpty()) {
+                host.activate(revision);
+            }
+        } catch (ClusterException e) {
+            throw remember(new ClusterException("The reload failed: " + e.reason()
+                    + "\nIf \"carousel check\" accepts the file on that node, restart the node."));
+        }
+        activeSequence = revision.sequence();
+        problem = "";
+    }
+
+    private ClusterException remember(ClusterException failure) {
+        if (!failure.reason().equals(problem)) {
+            LOG.error("This node cannot apply the cluster's configuration. {}", failure.reason());
+        }
+        problem = failure.reason();
+        return failure;
+    }
+
+    /** Stops this node after its removal, and moves its files aside so that it cannot start with them again. */
+    synchronized void retire() throws ClusterException {
+        if (isRetired) {
+            return;
+        }
+        isRetired = true;
+        boolean ownsFiles = !store.isReassigned(state);
+        try {
+            if (ownsFiles) {
+                LOG.warn(
+                        "This node was removed from the cluster. It renames {} and the key file to "
+                                + "*.removed, and stops",
+                        store.configuration());
+                store.moveAside(store.configuration(), ".removed");
+                store.moveAside(NodeStore.keyFile(state.local().keyFile()), ".removed");
+            }
+            store.disk().delete(store.tokenFile());
+            store.disk().delete(store.stateFile());
+        } finally {
+            if (ownsFiles) {
+                host.stop();
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package carousel.cluster.internal.protocol;
+
+import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.ListedNode;
+import carousel.text.quorum.QuorumPrediction;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The quorum that a configuration gives the current ring. It ignores options that change the expected votes at run
+ * time.
+ *
+ * @param needed the votes required for quorum, or 0 without votequorum
+ * @param spareNodes how many more nodes can fail without a loss of quorum, whichever they are; 0 without votequorum
+ */
+public record ConfiguredVotes(long expected, long needed, long present, int spareNodes) {
+    public static ConfiguredVotes of(ConfigText text, NodeRuntime.Ring ring) {
+        List<ListedNode> nodes = ListedNode.all(text);
+        long device = hasDevice(text) ? ConfigText.number(text.value("quorum.device", "votes"), nodes.size() - 1L) : 0;
+        Map<Integer, Long> nodeVotes = new HashMap<>();
+        nodes.forEach(node -> nodeVotes.put(node.id(), node.votes()));
+        long expectedVotes = ConfigText.number(text.value("quorum", "expected_votes"), -1);
+        QuorumPrediction.Rules rules = new QuorumPrediction.Rules(
+                nodeVotes,
+                expectedVotes < 0 ? null : expectedVotes,
+                device,
+                isTwoNode(text),
+                ConfigText.number(text.value("quorum", "auto_tie_breaker"), 0) != 0);
+        QuorumPrediction quorum = QuorumPrediction.of(rules, ring.members(), ring.hasDeviceVote());
+        return text.value("quorum", "provider").orElse("").equals("corosync_votequorum")
+                ? new ConfiguredVotes(quorum.expected(), quorum.needed(), quorum.present(), quorum.spareNodes())
+                : new ConfiguredVotes(quorum.expected(), 0, quorum.present(), 0);
+    }
+
+    static long votingNodes(ConfigText text) {
+        return ListedNode.all(text).stream().filter(node -> node.votes() > 0).count();
+    }
+
+    public static boolean isTwoNode(ConfigText text) {
+        return ConfigText.number(text.value("quorum", "two_node"), 0) != 0;
+    }
+
+    private static boolean hasDevice(ConfigText text) {
+        return text.value("quorum.device", "model").isPresent();
+    }
+
+    boolean isQuorate() {
+        return present >= needed;
+    }
+
+    public String describe() {
+        if (needed == 0) {
+            return "votes are not counted, because quorum.provider is not corosync_votequorum";
+        }
+        String spare = spareNodes == 0 ? "no node" : spareNodes == 1 ? "1 node" : spareNodes + " nodes";
+        return present + " of " + expected + " votes present, " + needed + " needed; "
+                + (isQuorate() ? spare + " can fail" : "NOT QUORATE");
+    }
+
+    /** Explains the choices of a two-node cluster that has no quorum device. */
+    public static Optional<String> advice(ConfigText text) {
+        if (votingNodes(text) != 2 || hasDevice(text)) {
+            return Optional.empty();
+        }
+        String risk = isTwoNode(text)
+                ? "With two_node, both nodes stay quorate if the network between them fails, so you need fencing.\n"
+                : "A cluster of two nodes needs both for quorum, because neither can tell a crash "
+                        + "from a network failure.\n";
+        return Optional.of(risk + """
+                To survive a failure safely, join a third node, or add Corosync's quorum device: run corosync-qnetd on
+                a third machine, add a section quorum.device with "carousel cluster apply", and start corosync-qdevice
+                on both nodes. See "Two nodes" in docs/cluster.md.""");
+    }
+}

@@ -1,0 +1,258 @@
+package carousel.cluster.internal.protocol;
+
+import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ClusterMember;
+import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.ListedNode;
+import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Revision;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** Computes the result of each command from the current revision. The coordinator numbers and validates it. */
+public final class Edits {
+    private Edits() {}
+
+    /**
+     * Adds a node without a vote, so that quorum does not depend on it before it runs. An unfinished join with the same
+     * name and addresses is taken over.
+     */
+    public static Revision join(Revision base, String name, List<String> addresses, String fingerprint, Set<Integer> ring)
+            throws ClusterException {
+        ListedNode.checkName(name);
+        List<ListedNode> nodes = ListedNode.all(base.text());
+        for (ListedNode node : nodes) {
+            boolean isUnfinished = !ring.contains(node.id())
+                    && base.member(node.id())
+                            .filter(member -> member.role() == ClusterMember.Role.JOINING)
+                            .isPresent();
+            if (isUnfinished
+                    && node.name().equals(name)
+                    && List.copyOf(node.addresses().values()).equals(addresses)) {
+                return base.with(new ClusterMember(node.id(), fingerprint, ClusterMember.Role.JOINING));
+            }
+            if (node.name().equalsIgnoreCase(name)) {
+                throw new ClusterException("The cluster already has a node named " + node.name()
+                        + ". Choose another name with --name, or first run \"carousel cluster remove " + node.name()
+                        + "\" on a member.");
+            }
+        }
+        ListedNode last = nodes.get(nodes.size() - 1);
+        if (addresses.size() != last.addresses().size()) {
+            throw new ClusterException("The node needs one address for each link of the cluster, but has "
+                    + addresses.size() + ". For comparison, " + last.name() + " has --address "
+                    + String.join(",", last.addresses().values()) + ".");
+        }
+        int id = freeNodeId(base);
+        List<String> content = new ArrayList<>(List.of("name: " + name, "nodeid: " + id));
+        Iterator<String> address = addresses.iterator();
+        for (int link : last.addresses().keySet()) {
+            content.add(ListedNode.addressKey(link) + ": " + unused(base.text(), address.next()));
+        }
+        content.add("quorum_votes: 0");
+        return base.with(base.text().withSibling(last.section(), content))
+                .with(new ClusterMember(id, fingerprint, ClusterMember.Role.JOINING));
+    }
+
+    private static String unused(ConfigText text, String address) throws ClusterException {
+        for (ListedNode node : ListedNode.all(text)) {
+            if (node.addresses().values().stream().anyMatch(address::equalsIgnoreCase)) {
+                throw new ClusterException("The address " + address + " already belongs to node " + node.name() + ".");
+            }
+        }
+        return ListedNode.checkAddress(address);
+    }
+
+    private static int freeNodeId(Revision base) throws ClusterException {
+        List<ConfigText.Section> satellites = satellites(base.text());
+        return IntStream.rangeClosed(base.highestNodeId() + 1, 0xffff)
+                .filter(id -> satellites.stream().noneMatch(range -> {
+                    long offset = id - ConfigText.number(range.value("nodeid"), 0);
+                    return offset >= 0 && offset < ConfigText.number(range.value("count"), 1);
+                }))
+                .findFirst()
+                .orElseThrow(() -> new ClusterException("No node id above " + base.highestNodeId() + " is free."));
+    }
+
+    private static List<ConfigText.Section> satellites(ConfigText text) {
+        return text.sections().stream()
+                .filter(section -> section.path().startsWith("satellites."))
+                .toList();
+    }
+
+    /** Makes a member of a node that is already in the nodelist. */
+    public static Revision adopt(Revision base, String name, String filesDigest, String fingerprint) throws ClusterException {
+        int id = ListedNode.named(base.text(), name).id();
+        if (!filesDigest.equals(filesDigest(base.text(), base.key()))) {
+            throw new ClusterException("The settings in corosync.conf or the cluster key of " + name
+                    + " differ from those of the node that created the token. Copy both files from there, and reload.");
+        }
+        if (base.voterIds().equals(List.of(id))) {
+            throw new ClusterException("Node " + name + " is already managed.");
+        }
+        ClusterMember.Role role = base.member(id)
+                .filter(member -> !member.isVoter())
+                .map(ClusterMember::role)
+                .orElse(ClusterMember.Role.ADOPTING);
+        return base.with(new ClusterMember(id, fingerprint, role));
+    }
+
+    /** Returns a hash that is equal on nodes with the same settings and key. */
+    public static String filesDigest(ConfigText text, Bytes key) {
+        return Bytes.of(new TreeSet<>(text.without("totem", "keyfile").settings()) + key.digest())
+                .digest();
+    }
+
+    /** Gives a new member its vote. */
+    public static Revision promote(Revision base, int nodeId) {
+        ClusterMember member = base.member(nodeId).orElseThrow();
+        Revision next = base.with(new ClusterMember(nodeId, member.fingerprint(), ClusterMember.Role.VOTER));
+        if (member.role() != ClusterMember.Role.JOINING || base.node(nodeId).votes() != 0) {
+            return next;
+        }
+        return next.with(adjustQuorum(
+                base.text().without(List.of(base.node(nodeId).section()), "quorum_votes"), 1));
+    }
+
+    public static Revision remove(Revision base, List<String> names, int localId) throws ClusterException {
+        Revision next = base;
+        for (String name : names) {
+            ListedNode node = ListedNode.named(next.text(), name);
+            if (node.id() == localId) {
+                throw new ClusterException("A node cannot remove itself. Run the command on a node that stays.");
+            }
+            next = next.withoutMember(node.id()).with(adjustQuorum(next.text().without(node.section()), -node.votes()));
+        }
+        if (next.voterIds().isEmpty()) {
+            throw new ClusterException("At least one node that has finished joining must stay.");
+        }
+        return next;
+    }
+
+    /** Updates the quorum settings that depend on the nodelist. */
+    private static ConfigText adjustQuorum(ConfigText text, long addedVotes) {
+        long expected = ConfigText.number(text.value("quorum", "expected_votes"), 0);
+        ConfigText next = expected == 0
+                ? text
+                : text.with("quorum", "expected_votes", Long.toString(Math.max(1, expected + addedVotes)));
+        return ConfiguredVotes.votingNodes(next) == 2 ? next : next.without("quorum", "two_node");
+    }
+
+    /** Adds a link with the lowest free number. Each assignment has the form {@code NODE=ADDRESS}. */
+    public static Revision addLink(Revision base, List<String> assignments) throws ClusterException {
+        Set<Integer> used = links(base);
+        int link = IntStream.range(0, ListedNode.MAX_LINKS)
+                .filter(number -> !used.contains(number))
+                .findFirst()
+                .orElseThrow(() -> new ClusterException(
+                        "The cluster already has the maximum of " + ListedNode.MAX_LINKS + " links."));
+        ConfigText text = base.text();
+        Set<Integer> missing = new TreeSet<>(base.nodeIds());
+        for (String assignment : assignments) {
+            String[] parts = assignment.split("=", 2);
+            if (parts.length != 2) {
+                throw new ClusterException("Expected NODE=ADDRESS, not \"" + assignment + "\".");
+            }
+            ListedNode node = ListedNode.named(text, parts[0]);
+            if (!missing.remove(node.id())) {
+                throw new ClusterException("Node " + node.name() + " is given twice.");
+            }
+            text = text.with(node.section(), ListedNode.addressKey(link), unused(text, parts[1]));
+        }
+        if (!missing.isEmpty()) {
+            throw new ClusterException(
+                    "Every node needs an address on the new link. Add NODE=ADDRESS for " + base.names(missing) + ".");
+        }
+        return base.with(text);
+    }
+
+    public static Revision removeLink(Revision base, int link) throws ClusterException {
+        Set<Integer> links = links(base);
+        if (!links.contains(link)) {
+            throw new ClusterException("There is no link " + link + ". The links are " + links + ".");
+        }
+        if (links.size() == 1) {
+            throw new ClusterException("Link " + link + " is the only link. Add another one first.");
+        }
+        ConfigText text = base.text().without(ListedNode.PATH, ListedNode.addressKey(link));
+        List<ConfigText.Section> interfaces = new ArrayList<>(text.sections("totem.interface"));
+        Collections.reverse(interfaces); // Removing a section moves the lines after it.
+        for (ConfigText.Section section : interfaces) {
+            if (ConfigText.number(section.value("linknumber").or(() -> section.value("ringnumber")), 0) == link) {
+                text = text.without(section);
+            }
+        }
+        return base.with(text);
+    }
+
+    private static Set<Integer> links(Revision revision) {
+        return ListedNode.all(revision.text()).get(0).addresses().keySet();
+    }
+
+    public static Revision rotateKey(Revision base, Bytes key, boolean isForced) throws ClusterException {
+        ConfigText text = base.text();
+        boolean hasOwnCredentials = text.value("satellites", "secretfile")
+                .or(() -> text.value("satellites", "certfile"))
+                .isPresent();
+        if (!satellites(text).isEmpty() && !hasOwnCredentials && !isForced) {
+            throw new ClusterException("The satellites use the cluster key, and this command does not reach them. Give "
+                    + "them a join secret (docs/satellites.md), or use --force, then copy the new key "
+                    + "to each satellite and reload it.");
+        }
+        return base.withKey(key);
+    }
+
+    /**
+     * Replaces the configuration.
+     *
+     * @param keyFile the local node's {@code totem.keyfile}, or an empty string
+     */
+    public static Revision apply(Revision base, ConfigText text, String keyFile) throws ClusterException {
+        if (text.sections("totem").isEmpty()) {
+            throw new ClusterException("The file has no section totem. It must be a complete corosync.conf.");
+        }
+        checkSupported(text);
+        if (!text.value("totem", "keyfile").orElse(keyFile).equals(keyFile)) {
+            throw new ClusterException(
+                    "The file changes totem.keyfile. To replace the key, use \"carousel cluster rotate-key\".");
+        }
+        Revision next = base.with(text);
+        if (!Set.copyOf(next.nodeIds()).equals(Set.copyOf(base.nodeIds()))) {
+            throw new ClusterException(
+                    "The file has the node ids " + next.nodeIds() + ", but the cluster has " + base.nodeIds()
+                            + ". Start from the current corosync.conf, and use \"carousel cluster join\" or "
+                            + "\"remove\" to change the nodes.");
+        }
+        if (ConfiguredVotes.isTwoNode(text) && ConfiguredVotes.votingNodes(text) > 2) {
+            throw new ClusterException("The file sets quorum.two_node for more than two nodes, so both sides of a "
+                    + "partition would be quorate. Remove that key.");
+        }
+        boolean isSame = text.version() <= base.text().version() && NodeStore.isSameFile(text, base.text());
+        return isSame ? base : next;
+    }
+
+    /** Rejects the valid forms of corosync.conf that the commands cannot maintain. */
+    public static void checkSupported(ConfigText text) throws ClusterException {
+        if (text.value("totem", "key").isPresent()) {
+            throw new ClusterException("The file contains totem.key. Keep the cluster key in a key file instead.");
+        }
+        if (!text.value("totem", "config_version").orElse("0").matches("[0-9]{1,17}")) {
+            throw new ClusterException("totem.config_version must be a number of at most 17 digits.");
+        }
+        List<ListedNode> nodes = ListedNode.all(text);
+        if (nodes.isEmpty()
+                || nodes.stream()
+                        .anyMatch(node -> node.id() <= 0
+                                || node.id() > 0xffff
+                                || node.addresses().isEmpty())) {
+            throw new ClusterException(
+                    "The file needs a nodelist in which each node has a nodeid from 1 to 65535 and an address.");
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package carousel.cluster.internal.protocol;
+
+import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterCodec;
+import carousel.cluster.internal.store.Revision;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member's response to a {@link MemberRequest}.
+ *
+ * @param text the reason for a failure; otherwise warnings, one per line
+ */
+public record MemberReply(
+        Result result,
+        String text,
+        Progress progress,
+        @Nullable Revision revision) implements ClusterCodec.Writer {
+    public enum Result {
+        OK,
+        REJECTED,
+        /** The sender is not a member of the receiver's committed revision. */
+        UNKNOWN_SENDER,
+        /** No response arrived. The receiver may still have executed the request. */
+        UNREACHABLE
+    }
+
+    /**
+     * The receiver's state after the request.
+     *
+     * @param acceptedBallot 0 unless the receiver holds a proposal that it does not know to be decided
+     * @param isActive whether the receiver has installed and reloaded its committed revision
+     */
+    public record Progress(
+            long sequence, long revisionId, long version, long promised, long acceptedBallot, boolean isActive) {}
+
+    public static MemberReply unreachable(String reason) {
+        return new MemberReply(Result.UNREACHABLE, reason, new Progress(0, 0, 0, 0, 0, false), null);
+    }
+
+    /** Creates the response to an unauthenticated peer. It reveals only the sequence number. */
+    public static MemberReply unknownSender(long sequence) {
+        return new MemberReply(
+                Result.UNKNOWN_SENDER, "It does not know this node.", new Progress(sequence, 0, 0, 0, 0, false), null);
+    }
+
+    public boolean isOk() {
+        return result == Result.OK;
+    }
+
+    /**
+     * Returns whether the receiver decided a different revision with this number. Only a forced removal allows that.
+     */
+    public boolean conflictsWith(Revision own) {
+        return isOk() && progress.sequence() == own.sequence() && progress.revisionId() != own.id();
+    }
+
+    public boolean isUpToDate(Revision own) {
+        return isOk() && progress.sequence() == own.sequence() && progress.isActive() && !conflictsWith(own);
+    }
+
+    @Override
+    public void write(DataOutputStream out) throws IOException {
+        out.writeUTF(result.name());
+        ClusterCodec.writeBytes(out, Bytes.of(text));
+        out.writeLong(progress.sequence());
+        out.writeLong(progress.revisionId());
+        out.writeLong(progress.version());
+        out.writeLong(progress.promised());
+        out.writeLong(progress.acceptedBallot());
+        out.writeBoolean(progress.isActive());
+        ClusterCodec.writeOptional(out, revision);
+    }
+
+    public static MemberReply read(DataInputStream in) throws IOException {
+        return new MemberReply(
+                ClusterCodec.readEnum(in, Result.class),
+                ClusterCodec.readText(in),
+                new Progress(
+                        in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean()),
+                ClusterCodec.readOptional(in, Revision::read));
+    }
+}

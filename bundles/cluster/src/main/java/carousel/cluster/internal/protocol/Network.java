@@ -1,0 +1,14 @@
+package carousel.cluster.internal.protocol;
+
+import carousel.cluster.internal.store.Revision;
+import java.util.Collection;
+
+/**
+ * Carries requests between members. It does not use the ring, so it also reaches a node that has an old cluster key.
+ */
+public interface Network {
+    /**
+     * Sends a request to members of a revision, which may include this node, and waits for each response or timeout.
+     */
+    MemberReplies call(Revision revision, Collection<Integer> nodeIds, MemberRequest request);
+}

@@ -1,0 +1,36 @@
+package carousel.cluster.internal.protocol;
+
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.Revision;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/** The running node, as the change protocol sees it. All methods may block. */
+public interface NodeRuntime {
+    /** The current ring. It has no members while the node is not running. */
+    record Ring(Set<Integer> members, boolean hasDeviceVote) {}
+
+    Ring ring();
+
+    /**
+     * Checks that this node could store a configuration, reload it and start with it.
+     *
+     * @param isForced whether mistakes that do not prevent a reload are only warnings
+     * @return the warnings
+     */
+    List<String> validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException;
+
+    /** Returns whether the node runs with this revision's version and key. */
+    boolean isRunning(Revision revision);
+
+    /** Reloads the files, which contain this revision. */
+    void activate(Revision revision) throws ClusterException;
+
+    /** Reloads all members of the ring, after any key change in progress. Clients see this as an ordinary reload. */
+    void reloadRing() throws ClusterException;
+
+    /** Begins a clean shutdown. */
+    void stop();
+}

@@ -1,0 +1,149 @@
+package carousel.cluster.internal.protocol;
+
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.Revision;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Decides revisions and distributes them. Each revision is one instance of single-decree Paxos among the voters of its
+ * predecessor. Any node can therefore finish a change whose initiator has died. Use it from one thread at a time.
+ */
+final class RevisionAgreement {
+    private static final int NODE_ID_BITS = 16;
+    private static final int MAX_BALLOTS = 3;
+
+    private final ChangeParticipant local;
+    private final Network network;
+
+    RevisionAgreement(ChangeParticipant local, Network network) {
+        this.local = local;
+        this.network = network;
+    }
+
+    /** Queries all members and stores the newest revision that any of them has. Retires this node if it was removed. */
+    private MemberReplies fetch() throws ClusterException {
+        while (true) {
+            Revision own = local.committed();
+            MemberReplies replies = network.call(own, own.memberIds(), MemberRequest.of(MemberRequest.Kind.STATUS, own));
+            if (!replies.where(reply -> reply.result() == MemberReply.Result.UNKNOWN_SENDER
+                            && reply.progress().sequence() >= own.sequence())
+                    .isEmpty()) {
+                local.retire();
+            }
+            if (local.isRetired()) {
+                throw new ClusterException("This node was removed from the cluster.");
+            }
+            Optional<Revision> newer = replies.byNode().values().stream()
+                    .flatMap(reply -> Stream.ofNullable(reply.revision()))
+                    .filter(revision -> revision.sequence() > own.sequence())
+                    .max(Comparator.comparingLong(Revision::sequence));
+            if (newer.isEmpty()) {
+                return replies;
+            }
+            local.commit(newer.get());
+        }
+    }
+
+    /** Brings all reachable members to the newest decided revision, and returns their status. */
+    MemberReplies synchronise() throws ClusterException {
+        MemberReplies status = fetch();
+        Revision newest = status.revision();
+        List<Integer> outdated = status.where(reply -> reply.isOk() && !reply.isUpToDate(newest));
+        if (outdated.isEmpty()) {
+            return status;
+        }
+        // All files are written before the first reload, because a key change reloads the whole ring.
+        MemberReplies activated = send(
+                MemberRequest.Kind.ACTIVATE,
+                newest,
+                send(MemberRequest.Kind.COMMIT, newest, outdated).succeeded());
+        SortedMap<Integer, MemberReply> repaired = new TreeMap<>(activated.byNode());
+        repaired.values().removeIf(reply -> !reply.isOk());
+        return status.updatedBy(new MemberReplies(newest, repaired));
+    }
+
+    /** Sends a request about a decided revision to those of the nodes that are its members. */
+    MemberReplies send(MemberRequest.Kind kind, Revision revision, Collection<Integer> nodeIds) {
+        return network.call(
+                revision,
+                revision.memberIds().stream().filter(nodeIds::contains).toList(),
+                MemberRequest.of(kind, revision));
+    }
+
+    static int majority(Revision revision) {
+        return revision.voterIds().size() / 2 + 1;
+    }
+
+    /**
+     * Decides the successor of the revision in {@code status}.
+     *
+     * @param isForced whether the voters of the proposal decide unanimously, instead of a majority of the current
+     *     voters. That is safe only if the other nodes are down
+     * @return the decided revision, which is another one if an earlier proposal may already have been decided
+     */
+    Revision decide(MemberReplies status, Revision proposal, boolean isForced) throws ClusterException {
+        Revision base = status.revision();
+        List<Integer> voters = (isForced ? proposal : base)
+                .voterIds().stream().filter(status.succeeded()::contains).toList();
+        int needed = isForced ? proposal.voterIds().size() : majority(base);
+        boolean isProposed = false;
+        MemberReplies last = status;
+        for (int attempt = 0; attempt < MAX_BALLOTS; attempt++) {
+            long ballot = nextBallot(last);
+            last = network.call(
+                    base, voters, new MemberRequest(MemberRequest.Kind.PREPARE, base.sequence(), ballot, null, ChangeOptions.NONE));
+            if (last.succeeded().size() >= needed) {
+                Revision value = isForced ? proposal : lastAccepted(last).orElse(proposal);
+                isProposed |= value.equals(proposal);
+                last = network.call(
+                        base,
+                        voters,
+                        new MemberRequest(MemberRequest.Kind.ACCEPT, base.sequence(), ballot, value, ChangeOptions.NONE));
+                if (last.succeeded().size() >= needed) {
+                    return value;
+                }
+            }
+            if (!isProposed) {
+                // Giving up lets the competing proposer finish, and no node has stored this proposal.
+                throw new ClusterException(
+                        "Too few nodes agreed to the change. Nothing was changed." + last.failures());
+            }
+            Optional<Revision> decided = decidedElsewhere(base, voters);
+            if (decided.isPresent()) {
+                return decided.get();
+            }
+        }
+        throw ClusterException.undecided(
+                "The change was interrupted. It takes effect either on all nodes or on none when "
+                        + "they can communicate again. Check with \"carousel cluster status\"."
+                        + last.failures());
+    }
+
+    private long nextBallot(MemberReplies replies) {
+        long highest = replies.byNode().values().stream()
+                .mapToLong(reply -> reply.progress().promised())
+                .max()
+                .orElse(0);
+        return (((highest >>> NODE_ID_BITS) + 1) << NODE_ID_BITS) | local.nodeId();
+    }
+
+    private static Optional<Revision> lastAccepted(MemberReplies promises) {
+        return promises.byNode().values().stream()
+                .filter(MemberReply::isOk)
+                .max(Comparator.comparingLong(reply -> reply.progress().acceptedBallot()))
+                .map(MemberReply::revision);
+    }
+
+    private Optional<Revision> decidedElsewhere(Revision base, List<Integer> voters) {
+        return send(MemberRequest.Kind.STATUS, base, voters).byNode().values().stream()
+                .flatMap(reply -> Stream.ofNullable(reply.revision()))
+                .filter(revision -> revision.sequence() == base.sequence() + 1)
+                .findFirst();
+    }
+}

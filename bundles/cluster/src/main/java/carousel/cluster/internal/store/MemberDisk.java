@@ -1,0 +1,21 @@
+package carousel.cluster.internal.store;
+
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** The file operations of a member. Each failure names its file. The simulation injects faults and crashes here. */
+public interface MemberDisk {
+    /** Returns the content of a file, or null if it does not exist. */
+    @Nullable
+    Bytes read(Path file) throws ClusterException;
+
+    /**
+     * Replaces a file atomically and durably. An existing file keeps its owner and mode.
+     *
+     * @param mode the permissions of a new file, such as {@code rw-------}
+     */
+    void write(Path file, Bytes content, String mode) throws ClusterException;
+
+    /** Deletes a file if it exists. */
+    void delete(Path file) throws ClusterException;
+}

@@ -1,0 +1,165 @@
+package carousel.cluster.internal.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files of a member. A revision is first stored in the state file, and then installed as corosync.conf and the key
+ * file. An interrupted installation is repeated before the node starts, so both files change together.
+ */
+public record NodeStore(MemberDisk disk, Path configuration) {
+    public static final String PRIVATE = "rw-------";
+    public static final Path DEFAULT_KEY_FILE = Path.of("/etc/corosync/authkey");
+
+    public Path directory() {
+        return configuration.resolveSibling("carousel-cluster");
+    }
+
+    public Path stateFile() {
+        return directory().resolve("state");
+    }
+
+    public Path tokenFile() {
+        return directory().resolve("tokens");
+    }
+
+    public static Path keyFile(String setting) {
+        return setting.isEmpty() ? DEFAULT_KEY_FILE : Path.of(setting);
+    }
+
+    /** Returns the stored state, or null if the node is not managed. */
+    public @Nullable MemberState load() throws ClusterException {
+        Bytes content = disk.read(stateFile());
+        try {
+            return content == null ? null : ClusterCodec.decode(content, MemberState::read);
+        } catch (IOException e) {
+            throw new ClusterException("Cannot use " + stateFile() + ": " + e.getMessage()
+                    + ". Delete it, and run \"carousel cluster adopt ADDRESS TOKEN\" with a token from another node.");
+        }
+    }
+
+    public MemberState save(MemberState state) throws ClusterException {
+        disk.write(stateFile(), ClusterCodec.encode(state), PRIVATE);
+        return state;
+    }
+
+    public ConfigText readText(Path file) throws ClusterException {
+        Bytes content = disk.read(file);
+        if (content == null) {
+            throw new ClusterException("The file " + file + " does not exist.");
+        }
+        try {
+            return ConfigText.parse(content);
+        } catch (IOException e) {
+            throw new ClusterException("Cannot use " + file + ": " + e.getMessage() + ".");
+        }
+    }
+
+    /** Returns the current corosync.conf, unless it is missing or malformed. */
+    public Optional<ConfigText> currentText() {
+        try {
+            return Optional.of(readText(configuration));
+        } catch (ClusterException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a node's own form of the configuration. Only the path of the key file differs between nodes. */
+    public static ConfigText localText(ConfigText shared, String keyFile) {
+        return keyFile.isEmpty() ? shared.without("totem", "keyfile") : shared.with("totem", "keyfile", keyFile);
+    }
+
+    /** Compares two files, apart from the lines that the nodes maintain themselves. */
+    public static boolean isSameFile(ConfigText first, ConfigText second) {
+        return localText(first, "")
+                .without("totem", "config_version")
+                .equals(localText(second, "").without("totem", "config_version"));
+    }
+
+    public boolean isTextEdited(MemberState state) throws ClusterException {
+        return differs(configuration, state.installed().textDigest());
+    }
+
+    public boolean isKeyEdited(MemberState state) throws ClusterException {
+        return differs(keyFile(state.local().keyFile()), state.installed().keyDigest());
+    }
+
+    private boolean differs(Path file, String digest) throws ClusterException {
+        Bytes content = disk.read(file);
+        return content == null || !content.digest().equals(digest);
+    }
+
+    /** Returns whether init or join stored the state but not corosync.conf, without which no node can start. */
+    public boolean isSetupUnfinished() throws ClusterException {
+        MemberState state = disk.read(configuration) == null ? load() : null;
+        return state != null && state.installed().sequence() == 0;
+    }
+
+    /** Returns whether the machine was set up for another cluster without removing its state. */
+    public boolean isReassigned(MemberState state) {
+        return state.installed().sequence() > 0
+                && currentText()
+                        .filter(text -> !text.sections("totem").isEmpty()
+                                && !text.clusterName()
+                                        .equals(state.committed().text().clusterName()))
+                        .isPresent();
+    }
+
+    /**
+     * Writes the committed revision to the key file and corosync.conf, and returns the new state.
+     *
+     * @param notices receives a message for each backup of a file that this class had not written
+     */
+    public MemberState install(MemberState state, Consumer<String> notices) throws ClusterException {
+        Revision revision = state.committed();
+        Bytes text = localText(revision.text(), state.local().keyFile()).bytes();
+        replace(
+                keyFile(state.local().keyFile()),
+                revision.key(),
+                state.installed().keyDigest(),
+                "r--------",
+                notices);
+        replace(configuration, text, state.installed().textDigest(), "rw-r--r--", notices);
+        MemberState.Installed installed = new MemberState.Installed(
+                revision.sequence(), text.digest(), revision.key().digest());
+        return save(new MemberState(state.local(), revision, state.vote(), installed));
+    }
+
+    private void replace(Path file, Bytes content, String knownDigest, String mode, Consumer<String> notices)
+            throws ClusterException {
+        Bytes old = disk.read(file);
+        if (Objects.equals(content, old)) {
+            return;
+        }
+        if (old != null && !old.digest().equals(knownDigest)) {
+            notices.accept("Saved the previous " + file + " as " + backUp(file, old, ".backup") + ".");
+        }
+        disk.write(file, content, mode);
+    }
+
+    /** Renames a file if it exists, without replacing an earlier backup. Returns its new path. */
+    public Optional<Path> moveAside(Path file, String suffix) throws ClusterException {
+        Bytes content = disk.read(file);
+        if (content == null) {
+            return Optional.empty();
+        }
+        Path backup = backUp(file, content, suffix);
+        disk.delete(file);
+        return Optional.of(backup);
+    }
+
+    private Path backUp(Path file, Bytes content, String suffix) throws ClusterException {
+        for (int number = 1; ; number++) {
+            Path backup = file.resolveSibling(file.getFileName() + suffix + (number == 1 ? "" : "." + number));
+            Bytes existing = disk.read(backup);
+            if (existing == null || existing.equals(content)) {
+                disk.write(backup, content, PRIVATE);
+                return backup;
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package carousel.cluster.internal.store;
+
+import carousel.api.crypto.CryptoSettings;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The complete state on which the members agree. A node can therefore skip any number of revisions.
+ *
+ * @param sequence rises by one with each change; the voters of one revision decide the next
+ * @param id a random number that distinguishes proposals with the same sequence number
+ * @param key the cluster key
+ * @param port the TCP port on which members accept each other's requests
+ * @param highestNodeId the highest id that a node has had, so that the id of a removed node is not reused
+ */
+public record Revision(long sequence, long id, ConfigText text, Bytes key, List<ClusterMember> members, int port, int highestNodeId)
+        implements ClusterCodec.Writer {
+    public static final int DEFAULT_PORT = 5420;
+
+    /** The size of a new cluster key, as corosync-keygen writes it. */
+    public static final int KEY_BYTES = 256;
+
+    public static Revision first(ConfigText text, Bytes key, ClusterMember founder, int port) {
+        return new Revision(0, 0, text, key, List.of(founder), port, 0)
+                .with(text)
+                .numbered(1, 0);
+    }
+
+    public Revision numbered(long newSequence, long newId) {
+        return new Revision(newSequence, newId, text, key, members, port, highestNodeId);
+    }
+
+    public Revision with(ConfigText newText) {
+        int highest = ListedNode.all(newText).stream().mapToInt(ListedNode::id).reduce(highestNodeId, Math::max);
+        return new Revision(sequence, id, newText, key, members, port, highest);
+    }
+
+    /** Adds a member, or replaces the one with the same id. */
+    public Revision with(ClusterMember member) {
+        List<ClusterMember> all = new ArrayList<>(withoutMember(member.id()).members());
+        all.add(member);
+        all.sort(Comparator.comparingInt(ClusterMember::id));
+        return new Revision(sequence, id, text, key, List.copyOf(all), port, highestNodeId);
+    }
+
+    public Revision withKey(Bytes newKey) {
+        return new Revision(sequence, id, text, newKey, members, port, highestNodeId);
+    }
+
+    public Revision withoutMember(int nodeId) {
+        List<ClusterMember> others =
+                members.stream().filter(member -> member.id() != nodeId).toList();
+        return new Revision(sequence, id, text, key, others, port, highestNodeId);
+    }
+
+    public int joinPort() {
+        return port + 1;
+    }
+
+    public Optional<ClusterMember> member(int nodeId) {
+        return members.stream().filter(member -> member.id() == nodeId).findFirst();
+    }
+
+    public boolean trusts(String fingerprint) {
+        return members.stream().anyMatch(member -> member.fingerprint().equals(fingerprint));
+    }
+
+    public List<Integer> memberIds() {
+        return members.stream().map(ClusterMember::id).toList();
+    }
+
+    public List<Integer> voterIds() {
+        return members.stream().filter(ClusterMember::isVoter).map(ClusterMember::id).toList();
+    }
+
+    public List<Integer> nodeIds() {
+        return ListedNode.all(text).stream().map(ListedNode::id).toList();
+    }
+
+    /** Returns the entry of a node that is known to be in the nodelist. */
+    public ListedNode node(int nodeId) {
+        return ListedNode.find(text, nodeId).orElseThrow();
+    }
+
+    public String name(int nodeId) {
+        return ListedNode.find(text, nodeId).map(ListedNode::name).orElse("node " + nodeId);
+    }
+
+    public String names(Collection<Integer> nodeIds) {
+        return nodeIds.stream().sorted().map(this::name).collect(Collectors.joining(", "));
+    }
+
+    @Override
+    public void write(DataOutputStream out) throws IOException {
+        out.writeLong(sequence);
+        out.writeLong(id);
+        ClusterCodec.writeBytes(out, text.bytes());
+        ClusterCodec.writeBytes(out, key);
+        ClusterCodec.writeList(out, members);
+        out.writeShort(port);
+        out.writeInt(highestNodeId);
+    }
+
+    public static Revision read(DataInputStream in) throws IOException {
+        return new Revision(
+                in.readLong(),
+                in.readLong(),
+                ConfigText.parse(ClusterCodec.readBytes(in, ConfigText.MAX_BYTES)),
+                ClusterCodec.readBytes(in, CryptoSettings.MAX_KEY_BYTES),
+                ClusterCodec.readList(in, ClusterMember::read),
+                in.readUnsignedShort(),
+                in.readInt());
+    }
+}

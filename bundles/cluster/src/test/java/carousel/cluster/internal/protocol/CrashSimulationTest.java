@@ -1,0 +1,200 @@
+package carousel.cluster.internal.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.cluster.internal.protocol.SimulatedCluster.Machine;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.Revision;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks that all nodes end with the old configuration or all with the new one, wherever a change is interrupted. */
+class CrashSimulationTest {
+    private static final int SEEDS = Integer.getInteger("carousel.cluster.seeds", 100);
+
+    private static void run(SimulatedCluster cluster, Machine initiator, String command) throws ClusterException {
+        switch (command) {
+            case "join" -> cluster.join(initiator, "new" + cluster.random.nextInt(1_000_000));
+            case "promote" -> initiator.recover();
+            case "remove" ->
+                initiator.change(
+                        base -> Edits.remove(base, List.of(base.name(cluster.machines.lastKey())), initiator.id));
+            case "add-link" ->
+                initiator.change(base -> Edits.addLink(
+                        base, base.nodeIds().stream().map(id -> id + "=c" + id).toList()));
+            case "remove-link" -> initiator.change(base -> Edits.removeLink(base, 0));
+            case "rotate-key" -> initiator.change(cluster.rotateKey());
+            default -> initiator.change(SimulatedCluster.setToken(7000));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "join,1",
+        "join,2",
+        "promote,1",
+        "promote,2",
+        "remove,2",
+        "remove,3",
+        "add-link,3",
+        "remove-link,3",
+        "rotate-key,2",
+        "rotate-key,3",
+        "apply,3",
+        "rollback,3"
+    })
+    void convergesWhenInitiatorIsKilledAtEachStep(String command, int size) throws ClusterException {
+        Set<Long> outcomes = new TreeSet<>();
+        for (int step = 0; ; step++) {
+            SimulatedCluster cluster = new SimulatedCluster(size, step);
+            if (command.equals("promote")) {
+                cluster.join(cluster.node(1), "new");
+            }
+            Machine initiator = cluster.node(command.equals("promote") ? size + 1 : 1);
+            cluster.node(size).host.unloadableSetting = command.equals("rollback") ? "totem.token: 7000" : "";
+            long before = cluster.newest().sequence();
+            AtomicInteger left = new AtomicInteger(step);
+            cluster.atStep = () -> initiator.isUp &= left.getAndDecrement() != 0;
+            SimulatedCluster.attempt(() -> run(cluster, initiator, command));
+            if (initiator.isUp) {
+                break;
+            }
+            cluster.node(size).host.unloadableSetting = "";
+            cluster.recoverAll();
+            if (size == 3 && !command.equals("remove")) {
+                // The majority does not wait for the initiator to return.
+                cluster.node(2)
+                        .assertHas(
+                                cluster.newest().sequence() > before
+                                        ? cluster.newest()
+                                        : cluster.node(3).participant.committed());
+            }
+            Revision result = cluster.healAndCheck();
+            assertTrue(ConfiguredVotes.of(result.text(), cluster.node(1).host.ring()).isQuorate(), "step " + step);
+            outcomes.add(result.sequence() - before);
+        }
+        assertEquals(
+                command.equals("promote")
+                        ? Set.of(1L)
+                        : command.equals("rollback") ? Set.of(0L, 1L, 2L) : Set.of(0L, 1L),
+                command.equals("join")
+                        ? outcomes.stream().map(count -> Math.min(count, 1L)).collect(Collectors.toSet())
+                        : outcomes);
+    }
+
+    @Test
+    void convergesAfterCrashesPartitionsDiskFailuresAndConcurrentChanges() throws ClusterException {
+        int applied = 0;
+        for (int seed = 0; seed < SEEDS; seed++) {
+            try {
+                applied += new RandomRun(seed).run();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed, e);
+            }
+        }
+        assertTrue(applied > SEEDS, "the faults must let some changes succeed, but only " + applied + " did");
+    }
+
+    private static final class RandomRun {
+        private final SimulatedCluster cluster;
+        private final Random random;
+        private final Set<Machine> busy = new HashSet<>();
+        private final List<Revision> confirmed = new ArrayList<>();
+        private final Set<String> denied = new HashSet<>();
+        private int nextToken = 1000;
+
+        RandomRun(int seed) throws ClusterException {
+            cluster = new SimulatedCluster(2 + seed % 4, seed);
+            random = cluster.random;
+        }
+
+        int run() throws ClusterException {
+            cluster.atStep = this::injectFault;
+            cluster.inFlight = () -> {
+                if (random.nextInt(25) == 0) {
+                    operate();
+                }
+            };
+            for (int i = 0; i < 25; i++) {
+                operate();
+            }
+            cluster.healAndCheck();
+            assertTrue(cluster.history.values().containsAll(confirmed), "a confirmed change was lost");
+            for (Revision revision : cluster.history.values()) {
+                assertTrue(
+                        Collections.disjoint(denied, revision.text().settings()),
+                        "a change was made although its command denied it");
+                for (Machine machine : cluster.machines.values()) {
+                    boolean wasMember = cluster.history.values().stream()
+                            .anyMatch(other -> other.key().equals(revision.key())
+                                    && other.member(machine.id).isPresent());
+                    assertTrue(
+                            wasMember || !machine.files.containsValue(revision.key()),
+                            "a removed node received a new key");
+                }
+            }
+            return confirmed.size();
+        }
+
+        private Machine pick() {
+            return List.copyOf(cluster.machines.values()).get(random.nextInt(cluster.machines.size()));
+        }
+
+        private void injectFault() {
+            switch (random.nextInt(150)) {
+                case 0 -> pick().isUp = false;
+                case 1, 2 -> pick().partition = random.nextInt(2);
+                case 3 -> pick().unwritable = file -> random.nextBoolean();
+                default -> {}
+            }
+        }
+
+        private void operate() {
+            Machine machine = pick();
+            if (!busy.add(machine)) {
+                return;
+            }
+            if (random.nextBoolean()) {
+                machine.partition = 0;
+                machine.unwritable = file -> false;
+            }
+            if (!machine.isUp) {
+                machine.boot();
+            }
+            if (machine.isRunning()) {
+                SimulatedCluster.attempt(() -> command(machine));
+            }
+            busy.remove(machine);
+        }
+
+        private void command(Machine machine) throws ClusterException {
+            switch (random.nextInt(10)) {
+                case 0 -> CrashSimulationTest.run(cluster, machine, "join");
+                case 1 -> CrashSimulationTest.run(cluster, machine, cluster.machines.size() > 2 ? "remove" : "join");
+                case 2, 3 -> confirmed.add(machine.change(cluster.rotateKey()));
+                case 4, 5 -> machine.recover();
+                default -> {
+                    int token = nextToken++;
+                    try {
+                        confirmed.add(machine.change(SimulatedCluster.setToken(token)));
+                    } catch (ClusterException e) {
+                        if (!e.isUndecided() && !e.reason().contains("rolled back")) {
+                            denied.add("totem.token: " + token);
+                        }
+                    }
+                }
+            }
+        }
+    }
+}

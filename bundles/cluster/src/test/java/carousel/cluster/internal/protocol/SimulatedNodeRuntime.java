@@ -1,0 +1,77 @@
+package carousel.cluster.internal.protocol;
+
+import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Revision;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A node that runs whatever its files contained at its last start or reload. */
+public final class SimulatedNodeRuntime implements NodeRuntime {
+    private final NodeStore store;
+    private final Supplier<Set<Integer>> members;
+
+    public volatile Runnable duringValidation = () -> {};
+
+    /** A setting that fails the validation. */
+    volatile String invalidSetting = "";
+
+    /** A setting that passes the validation, but fails the reload. */
+    volatile String unloadableSetting = "";
+
+    public volatile boolean isStopped;
+    private volatile long version;
+    private volatile @Nullable Bytes key;
+
+    public SimulatedNodeRuntime(NodeStore store, Supplier<Set<Integer>> members) {
+        this.store = store;
+        this.members = members;
+    }
+
+    void load() throws ClusterException {
+        ConfigText text = store.readText(store.configuration());
+        if (text.settings().contains(unloadableSetting)) {
+            throw new ClusterException("Cannot load " + unloadableSetting);
+        }
+        version = text.version();
+        key = store.disk().read(NodeStore.keyFile(text.value("totem", "keyfile").orElse("")));
+    }
+
+    @Override
+    public Ring ring() {
+        return new Ring(members.get(), false);
+    }
+
+    @Override
+    public List<String> validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException {
+        duringValidation.run();
+        if (text.settings().contains(invalidSetting)) {
+            throw new ClusterException("Invalid " + invalidSetting);
+        }
+        return List.of();
+    }
+
+    @Override
+    public boolean isRunning(Revision revision) {
+        return version == revision.text().version() && Objects.equals(revision.key(), key);
+    }
+
+    @Override
+    public void activate(Revision revision) throws ClusterException {
+        load();
+    }
+
+    @Override
+    public void reloadRing() {}
+
+    @Override
+    public void stop() {
+        isStopped = true;
+    }
+}

@@ -1,0 +1,81 @@
+package carousel.cluster.internal.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import carousel.cluster.internal.Failures;
+import carousel.cluster.internal.net.Tokens;
+import carousel.cluster.internal.protocol.SimulatedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeStoreTest {
+    @TempDir
+    Path directory;
+
+    private NodeStore store() {
+        return new NodeStore(new LocalDisk(), directory.resolve("corosync/corosync.conf"));
+    }
+
+    private MemberState install() throws ClusterException {
+        MemberState.Local local = new MemberState.Local(1, directory.resolve("key").toString(), Bytes.EMPTY);
+        return store().install(MemberState.initial(local, new SimulatedCluster(1, 1).newest()), notice -> {});
+    }
+
+    private static String mode(Path file) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void hidesSecretsAndKeepsTheModeOfAnExistingFile() throws Exception {
+        store().disk().write(store().configuration(), Bytes.of("old"), "rw-r-----");
+        assertEquals(install(), store().load());
+        assertEquals("rw-r-----", mode(store().configuration()));
+        assertEquals("rw-------", mode(store().stateFile()));
+        assertEquals("r--------", mode(directory.resolve("key")));
+    }
+
+    @Test
+    void reportsDamagedState() throws Exception {
+        install();
+        byte[] state = Files.readAllBytes(store().stateFile());
+        state[state.length / 2]++;
+        Files.write(store().stateFile(), state);
+        Failures.expect("checksum is wrong", store()::load);
+    }
+
+    @Test
+    void recognisesOtherManagers() throws Exception {
+        install();
+        Path key = directory.resolve("key");
+        OtherManagers.check(store(), key);
+        Path link = Files.createSymbolicLink(directory.resolve("link"), key);
+        Failures.expect("symbolic link", () -> OtherManagers.check(store(), link));
+        Files.writeString(store().configuration(), "#\n# Ansible managed\ntotem {\n}\n");
+        Failures.expect("Another tool manages", () -> OtherManagers.check(store(), key));
+        store().disk().write(directory.resolve("pve/corosync.conf"), Bytes.EMPTY, NodeStore.PRIVATE);
+        Failures.expect("pvecm", () -> OtherManagers.check(store(), key));
+    }
+
+    @Test
+    void tokensKeepTheirStateAcrossRestartsAndExpire() throws Exception {
+        AtomicLong nowMillis = new AtomicLong(1_000_000);
+        Tokens tokens = new Tokens(store(), nowMillis::get);
+        Bytes used = tokens.issue("", Duration.ofSeconds(1)).secret();
+        Bytes unused = tokens.issue("", Duration.ofSeconds(1)).secret();
+        tokens.use(used);
+        Tokens restarted = new Tokens(store(), nowMillis::get);
+        restarted.load();
+        restarted.check(unused);
+        Failures.expect("already been used", () -> restarted.use(used));
+        nowMillis.addAndGet(1000);
+        Failures.expect("expired", () -> restarted.use(unused));
+        nowMillis.set(0);
+        Failures.expect("expired", () -> restarted.use(unused));
+    }
+}
