@@ -2,9 +2,8 @@ package carousel.itest.fuzz;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -14,21 +13,8 @@ import picocli.CommandLine.Option;
         description = {
             "Tests the IPC server's services with a coverage-guided fuzzer (Jazzer), starting from recorded requests of C"
                     + " clients. The corpus is kept for the next run.",
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {"0:no fault was found", "1:a fault was found; the output names the input", "2:usage error"})
-public final class FuzzIpcCommand implements Callable<Integer> {
-    private static final int FOUND = 1;
-
-    @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            defaultValue = "60",
-            description = "run time in seconds (default: 60)")
-    private int seconds;
-
+        })
+public final class FuzzIpcCommand extends FuzzCommand<Class<?>> {
     @Option(
             names = "--recordings",
             paramLabel = "DIR",
@@ -36,30 +22,25 @@ public final class FuzzIpcCommand implements Callable<Integer> {
             description = "directory with the IPC recordings that seed the corpus")
     private Path recordings = Path.of("");
 
-    @Option(
-            names = "--work",
-            paramLabel = "DIR",
-            required = true,
-            description = "directory for the corpus, findings and logs")
-    private Path work = Path.of("");
-
-    private FuzzIpcCommand() {}
+    private FuzzIpcCommand() {
+        super(List.of(IpcTarget.class), target -> "ipc");
+    }
 
     /** Runs the fuzzer and exits with the result. */
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new FuzzIpcCommand()).execute(arguments));
+        new FuzzIpcCommand().runAndExit(arguments);
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        if (seconds < 1) {
-            System.err.println("carousel fuzz: --seconds is " + seconds + ", expected at least 1");
-            return CommandLine.ExitCode.USAGE;
-        }
-        Fuzzer fuzzer = new Fuzzer(work, "ipc");
+    String selectedLabel() {
+        return "";
+    }
+
+    @Override
+    boolean fuzz(Class<?> target, Fuzzer fuzzer, int targetSeconds) throws IOException, InterruptedException {
         for (Map.Entry<String, byte[]> seed : IpcSeeds.read(recordings).entrySet()) {
             fuzzer.addSeed(seed.getKey(), seed.getValue());
         }
-        return fuzzer.run(IpcTarget.class, seconds) ? FOUND : 0;
+        return fuzzer.run(target, targetSeconds);
     }
 }

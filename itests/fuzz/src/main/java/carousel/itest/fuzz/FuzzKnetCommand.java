@@ -4,9 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,21 +14,8 @@ import picocli.CommandLine.Option;
             "Tests the knet receive path with a coverage-guided fuzzer (Jazzer), starting from recorded libknet traffic."
                     + " The corpus is kept for the next run.",
             "Targets: clear, sealed, sequence, crypto, decompressor."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {"0:no fault was found", "1:a fault was found; the output names the input", "2:usage error"})
-public final class FuzzKnetCommand implements Callable<Integer> {
-    private static final int FOUND = 1;
-
-    @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            defaultValue = "60",
-            description = "total run time of all targets in seconds (default: 60)")
-    private int seconds;
-
+        })
+public final class FuzzKnetCommand extends FuzzCommand<KnetTarget> {
     @Option(names = "--target", paramLabel = "NAME", description = "run only this target")
     private String only = "";
 
@@ -42,41 +26,22 @@ public final class FuzzKnetCommand implements Callable<Integer> {
             description = "directory with the libknet recordings that seed the corpus")
     private Path recordings = Path.of("");
 
-    @Option(
-            names = "--work",
-            paramLabel = "DIR",
-            required = true,
-            description = "directory for the corpus, findings and logs")
-    private Path work = Path.of("");
-
-    private FuzzKnetCommand() {}
+    private FuzzKnetCommand() {
+        super(List.of(KnetTarget.values()), KnetTarget::label);
+    }
 
     /** Runs the fuzzer and exits with the result. */
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new FuzzKnetCommand()).execute(arguments));
+        new FuzzKnetCommand().runAndExit(arguments);
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        List<KnetTarget> chosen = Stream.of(KnetTarget.values())
-                .filter(target -> only.isEmpty() || target.label().equals(only))
-                .toList();
-        if (chosen.isEmpty() || seconds < chosen.size()) {
-            System.err.println("carousel fuzz: "
-                    + (chosen.isEmpty()
-                            ? "unknown target " + only
-                            : "--seconds must allow at least one second for each target"));
-            return CommandLine.ExitCode.USAGE;
-        }
-        boolean isFound = false;
-        for (KnetTarget target : chosen) {
-            isFound |= fuzz(target, seconds / chosen.size());
-        }
-        return isFound ? FOUND : 0;
+    String selectedLabel() {
+        return only;
     }
 
-    private boolean fuzz(KnetTarget target, int targetSeconds) throws IOException, InterruptedException {
-        Fuzzer fuzzer = new Fuzzer(work, target.label());
+    @Override
+    boolean fuzz(KnetTarget target, Fuzzer fuzzer, int targetSeconds) throws IOException, InterruptedException {
         KnetSeeds.make(target, recordings, (name, input) -> {
             try {
                 fuzzer.addSeed(name, input);
