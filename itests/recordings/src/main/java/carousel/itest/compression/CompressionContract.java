@@ -28,6 +28,7 @@ public abstract class CompressionContract {
 
     private static final byte GUARD = 0x5a;
     private static final int GUARD_BYTES = 64;
+    private static final int GUARDED_MEMORY_BYTES = 2000 + 2 * GUARD_BYTES;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private final CompressionProvider provider;
@@ -57,8 +58,15 @@ public abstract class CompressionContract {
     @Test
     void streamsOfOtherEncodersDecompressAsInLibknet() throws IOException {
         List<CapturedStreams.Message> messages = CapturedStreams.received("rx-compress.json", traits.modelNumber());
-        assertEquals(3, messages.size());
-        messages.forEach(this::assertDelivered);
+        assertTrue(
+                messages.stream().filter(CapturedStreams.Message::isDelivered).count() >= 3);
+        messages.forEach(message -> {
+            if (message.isDelivered()) {
+                assertDelivered(message);
+            } else {
+                assertDropped(message);
+            }
+        });
     }
 
     @Test
@@ -79,7 +87,15 @@ public abstract class CompressionContract {
 
     @Test
     void everyKindOfBufferIsReadAndWritten() {
-        byte[] message = SampleMessages.text(3000);
+        List.of(
+                        new byte[] {1},
+                        SampleMessages.text(3000),
+                        SampleMessages.noise(5000, new Random(1)),
+                        SampleMessages.text(LARGEST_MESSAGE_BYTES))
+                .forEach(this::checkEveryKindOfBuffer);
+    }
+
+    private void checkEveryKindOfBuffer(byte[] message) {
         try (Compressor compressor = provider.newCompressor(traits.levels().get(0));
                 Decompressor decompressor = provider.newDecompressor()) {
             byte[] stream = compress(compressor, message);
@@ -192,6 +208,8 @@ public abstract class CompressionContract {
         try (Compressor compressor = provider.newCompressor(traits.levels().get(0));
                 Decompressor decompressor = provider.newDecompressor()) {
             byte[] stream = compress(compressor, message);
+            List<ByteBuffer> memories =
+                    List.of(ByteBuffer.allocate(GUARDED_MEMORY_BYTES), ByteBuffer.allocateDirect(GUARDED_MEMORY_BYTES));
             int refused = 0;
             for (int round = 0; round < traits.hostileRounds(); round++) {
                 byte[] damaged = stream.clone();
@@ -201,8 +219,12 @@ public abstract class CompressionContract {
                     for (int flip = random.nextInt(4); flip >= 0; flip--) {
                         damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
                     }
+                    if (traits.endIsMarked() && round % 5 == 0) {
+                        damaged = Arrays.copyOf(damaged, damaged.length - 1 - random.nextInt(2));
+                    }
                 }
-                byte[] result = decompressGuarded(decompressor, damaged, round % 2 == 0 ? 1500 : 2000);
+                ByteBuffer memory = memories.get(round / 2 % 2);
+                byte[] result = decompressGuarded(decompressor, damaged, memory, round % 2 == 0 ? 1500 : 2000);
                 if (result.length == 0) {
                     refused++;
                 } else if (traits.contentIsChecked()) {
@@ -218,7 +240,8 @@ public abstract class CompressionContract {
     void garbageNeverThrowsAndTakesLittleMemory() {
         Random random = new Random(21);
         try (Decompressor decompressor = provider.newDecompressor()) {
-            decompressGuarded(decompressor, new byte[2000], 2000); // working memory has its size now
+            ByteBuffer memory = ByteBuffer.allocate(GUARDED_MEMORY_BYTES);
+            decompressGuarded(decompressor, new byte[2000], memory, 2000); // working memory has its size now
             for (int round = 0; round < 10_000; round++) {
                 byte[] garbage = SampleMessages.noise(random.nextInt(1 << random.nextInt(11)), random);
                 byte[] start = traits.streamStart();
@@ -226,7 +249,7 @@ public abstract class CompressionContract {
                     System.arraycopy(start, 0, garbage, 0, Math.min(start.length, garbage.length));
                 }
                 long before = allocatedBytes();
-                decompressGuarded(decompressor, garbage, random.nextInt(2000));
+                decompressGuarded(decompressor, garbage, memory, random.nextInt(2000));
                 long allocated = allocatedBytes() - before;
                 assertTrue(allocated < traits.allocationLimitBytes() + 20_000, () -> allocated + " bytes allocated");
             }
@@ -276,20 +299,21 @@ public abstract class CompressionContract {
     }
 
     /** Decompresses what may be anything, and sees that nothing else than the target was touched; empty when refused. */
-    private static byte[] decompressGuarded(Decompressor decompressor, byte[] stream, int capacityBytes) {
-        byte[] memory = new byte[capacityBytes + 2 * GUARD_BYTES];
-        Arrays.fill(memory, GUARD);
+    private static byte[] decompressGuarded(
+            Decompressor decompressor, byte[] stream, ByteBuffer memory, int capacityBytes) {
+        byte[] guard = new byte[GUARD_BYTES];
+        Arrays.fill(guard, GUARD);
+        int end = GUARD_BYTES + capacityBytes;
+        memory.put(0, guard).put(end, guard);
         byte[] original = stream.clone();
-        ByteBuffer target = ByteBuffer.wrap(memory, GUARD_BYTES, capacityBytes);
+        ByteBuffer target = memory.duplicate().position(GUARD_BYTES).limit(end);
         ByteBuffer source = ByteBuffer.wrap(stream);
         boolean whole = decompressor.decompress(source, target);
         assertArrayEquals(original, stream);
         assertEquals(0, source.position());
         assertEquals(stream.length, source.limit());
-        for (int i = 0; i < GUARD_BYTES; i++) {
-            assertEquals(GUARD, memory[i]);
-            assertEquals(GUARD, memory[memory.length - 1 - i]);
-        }
+        assertEquals(ByteBuffer.wrap(guard), memory.slice(0, GUARD_BYTES));
+        assertEquals(ByteBuffer.wrap(guard), memory.slice(end, GUARD_BYTES));
         if (!whole) {
             assertEquals(GUARD_BYTES, target.position());
         }
@@ -301,6 +325,14 @@ public abstract class CompressionContract {
             byte[] delivered = decompress(decompressor, message.stream(), message.lengthBytes());
             assertEquals(message.lengthBytes(), delivered.length);
             assertEquals(message.sha256(), CapturedStreams.sha256(delivered));
+        }
+    }
+
+    private void assertDropped(CapturedStreams.Message message) {
+        try (Decompressor decompressor = provider.newDecompressor()) {
+            ByteBuffer target = ByteBuffer.allocate(LARGEST_MESSAGE_BYTES);
+            assertFalse(decompressor.decompress(ByteBuffer.wrap(message.stream()), target));
+            assertEquals(0, target.position());
         }
     }
 
