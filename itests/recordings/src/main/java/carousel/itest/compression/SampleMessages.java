@@ -22,7 +22,9 @@ public final class SampleMessages {
     public static byte[] text(int lengthBytes) {
         StringBuilder text = new StringBuilder();
         for (int line = 0; text.length() < lengthBytes; line++) {
-            text.append(String.format("knet-%08d\n", line));
+            // String.format would take longer than compressing the message.
+            String number = Integer.toString(line);
+            text.append("knet-00000000", 0, 13 - number.length()).append(number).append('\n');
         }
         return text.substring(0, lengthBytes).getBytes(StandardCharsets.US_ASCII);
     }

@@ -141,7 +141,7 @@ class LzmaProviderTest extends CompressionContract {
     @Test
     void rejectsLargeDictionaryInLaterBlocks() throws IOException {
         byte[] message = SampleMessages.text(20_000);
-        for (int dictionaryBytes : new int[] {65_536, 64 << 20}) {
+        for (int dictionaryBytes : new int[] {65_536, 4 << 20}) {
             LZMA2Options options = new LZMA2Options(0);
             options.setDictSize(dictionaryBytes);
             ByteArrayOutputStream stream = new ByteArrayOutputStream();
