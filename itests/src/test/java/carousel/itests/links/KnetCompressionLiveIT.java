@@ -2,52 +2,24 @@ package carousel.itests.links;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.KnetStatistics;
 import carousel.itests.links.LibknetPeer.Values;
-import carousel.loop.internal.NodeEventLoop;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The link manager and a real libknet with every compression that ships. */
-class KnetCompressionLiveIT {
+class KnetCompressionLiveIT extends KnetPairFixture {
     private static final int THRESHOLD = 200;
     private static final int LEVEL = 1;
 
-    private static NodeEventLoop loop;
     private KnetPair pair;
-
-    @BeforeAll
-    static void startLoop() throws Exception {
-        Optional<String> missing = LibknetPeer.missing();
-        assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
-        loop = new NodeEventLoop();
-    }
-
-    @AfterAll
-    static void stopLoop() {
-        if (loop != null) {
-            loop.close();
-        }
-    }
-
-    @AfterEach
-    void close() {
-        if (pair != null) {
-            pair.close();
-        }
-    }
 
     static Stream<String> models() {
         return CarouselPeer.compressions().stream()
@@ -56,7 +28,7 @@ class KnetCompressionLiveIT {
     }
 
     private void start(String ourModel, String libknetModel) throws Exception {
-        pair = new KnetPair(loop);
+        pair = pair();
         pair.settings = KnetSettings.defaults(KnetPair.OURS)
                 .withCompression(new CompressionSettings(ourModel, THRESHOLD, LEVEL));
         pair.startLibknet();

@@ -3,7 +3,6 @@ package carousel.itests.links;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
@@ -12,22 +11,16 @@ import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkStatistics;
 import carousel.itests.fixture.Await;
 import carousel.itests.links.LibknetPeer.Values;
-import carousel.loop.internal.NodeEventLoop;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The link manager and a real libknet with every cipher and hash, by every provider that ships and both of libknet's models. */
-class KnetCryptoLiveIT {
+class KnetCryptoLiveIT extends KnetPairFixture {
     private static final List<String> CIPHERS = List.of("none", "aes128", "aes192", "aes256");
     private static final Map<String, Integer> HASH_BYTES =
             Map.of("md5", 16, "sha1", 20, "sha256", 32, "sha384", 48, "sha512", 64);
@@ -36,31 +29,8 @@ class KnetCryptoLiveIT {
     private static final int IP_AND_UDP_BYTES = 28;
     private static final int MAX_HEADER_BYTES = 26;
 
-    private static NodeEventLoop loop;
-    private final List<KnetPair> pairs = new ArrayList<>();
-
-    @BeforeAll
-    static void startLoop() throws Exception {
-        Optional<String> missing = LibknetPeer.missing();
-        assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
-        loop = new NodeEventLoop();
-    }
-
-    @AfterAll
-    static void stopLoop() {
-        if (loop != null) {
-            loop.close();
-        }
-    }
-
-    @AfterEach
-    void close() {
-        pairs.forEach(KnetPair::close);
-    }
-
     private KnetPair pair(CryptoSettings ours, List<CryptoProvider> providers, String libknetModel) {
-        KnetPair pair = new KnetPair(loop);
-        pairs.add(pair);
+        KnetPair pair = pair();
         pair.settings = KnetSettings.defaults(KnetPair.OURS).withCrypto(ours);
         pair.cryptos = providers;
         pair.libknetModel = libknetModel;

@@ -3,53 +3,18 @@ package carousel.itests.links;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.api.knet.AccessRule;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.LinkPolicy;
 import carousel.itests.fixture.Await;
-import carousel.loop.internal.NodeEventLoop;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Cuts, moves and restarts links between Carousel and a real libknet, also under load. */
-class KnetLinksLiveIT {
+class KnetLinksLiveIT extends KnetPairFixture {
     private static final int LINKS = 3;
-
-    private static NodeEventLoop loop;
-    private final List<KnetPair> pairs = new ArrayList<>();
-
-    @BeforeAll
-    static void startLoop() throws Exception {
-        Optional<String> missing = LibknetPeer.missing();
-        assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
-        loop = new NodeEventLoop();
-    }
-
-    @AfterAll
-    static void stopLoop() {
-        if (loop != null) {
-            loop.close();
-        }
-    }
-
-    @AfterEach
-    void close() {
-        pairs.forEach(KnetPair::close);
-    }
-
-    private KnetPair pair() {
-        KnetPair pair = new KnetPair(loop);
-        pairs.add(pair);
-        return pair;
-    }
 
     /** Tests all policies concurrently, because most of the time is spent waiting for timeouts. */
     @Test

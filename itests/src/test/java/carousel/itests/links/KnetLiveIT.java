@@ -1,7 +1,6 @@
 package carousel.itests.links;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.PeerKind;
@@ -12,15 +11,10 @@ import carousel.knet.internal.wire.Closing;
 import carousel.knet.internal.wire.Ping;
 import carousel.knet.internal.wire.Relay;
 import carousel.knet.internal.wire.Report;
-import carousel.loop.internal.NodeEventLoop;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,38 +23,16 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests message sizes, MTUs, sequence numbers and statistics between Carousel and a real libknet, without encryption.
  */
 @Essential
-class KnetLiveIT {
+class KnetLiveIT extends KnetPairFixture {
     /** Data MTU over the loopback device: what fits into 65535 bytes (knet-wire 5.2). */
     static final int LOOPBACK_DATA_MTU = 65_481;
 
     private static final int LOOPBACK_DATA_MTU_IPV6 = 65_461;
 
-    private static NodeEventLoop loop;
     private KnetPair pair;
 
-    @BeforeAll
-    static void startLoop() throws Exception {
-        Optional<String> missing = LibknetPeer.missing();
-        assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
-        loop = new NodeEventLoop();
-    }
-
-    @AfterAll
-    static void stopLoop() {
-        if (loop != null) {
-            loop.close();
-        }
-    }
-
-    @AfterEach
-    void close() {
-        if (pair != null) {
-            pair.close();
-        }
-    }
-
     private void start(boolean ipv6) throws Exception {
-        pair = new KnetPair(loop);
+        pair = pair();
         pair.ipv6 = ipv6;
         pair.start().awaitUp();
     }

@@ -1,23 +1,17 @@
 package carousel.itests.links;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.knet.LinkPolicy;
 import carousel.itests.fixture.Await;
-import carousel.loop.internal.NodeEventLoop;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests path MTUs and silent link failures between Carousel and a real libknet, over interfaces with an MTU of 1500.
  */
-class KnetNamespaceLiveIT {
+class KnetNamespaceLiveIT extends KnetPairFixture {
     private static final int LINKS = 3;
     private static final int MTU = 1500;
     private static final int DATA_MTU = 1446;
@@ -26,38 +20,26 @@ class KnetNamespaceLiveIT {
     private static final int DATA_MTU_ENCRYPTED = 1397;
 
     private static KnetNamespaces namespaces;
-    private static NodeEventLoop loop;
-    private final List<KnetPair> pairs = new ArrayList<>();
 
     @BeforeAll
-    static void startLoop() throws Exception {
-        for (Optional<String> missing : List.of(LibknetPeer.missing(), KnetNamespaces.missing())) {
-            assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
-        }
+    static void enterNamespaces() throws Exception {
+        skipIfMissing(KnetNamespaces.missing());
         namespaces = new KnetNamespaces(LINKS, MTU);
-        loop = new NodeEventLoop();
         namespaces.enter(loop);
     }
 
     @AfterAll
-    static void stopLoop() throws Exception {
-        if (loop != null) {
-            loop.close();
-        }
+    static void removeNamespaces() throws Exception {
+        stopLoop(); // first, because its thread is in one of the namespaces
         if (namespaces != null) {
             namespaces.close();
         }
     }
 
-    @AfterEach
-    void close() {
-        pairs.forEach(KnetPair::close);
-    }
-
-    private KnetPair pair() {
-        KnetPair pair = new KnetPair(loop);
+    @Override
+    KnetPair pair() {
+        KnetPair pair = super.pair();
         pair.namespaces = namespaces;
-        pairs.add(pair);
         return pair;
     }
 
