@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProbeBundle;
-import carousel.itests.fixture.UnpackedNode;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ class SignedDeploymentIT {
     void deploysOnlySignedBundlesAndLogsRejections() throws Exception {
         Path home = Files.createDirectory(directory.resolve("home"));
         Path keys = home.resolve("etc/signers.p12");
-        UnpackedNode unsecured = UnpackedNode.start(Path.of(System.getProperty("minimal.archive")), home);
+        NodeProcess unsecured = NodeProcess.startUnpacked(Path.of(System.getProperty("minimal.archive")), home);
         unsecured.await(
                 "the node is ready", () -> Files.exists(unsecured.state().resolve("ready")));
         // it throws in its start: the directory of its file is not there
@@ -42,22 +42,22 @@ class SignedDeploymentIT {
                 directory.resolve("nowhere").resolve("told"));
         unsecured.await(
                 "the failure is reported",
-                () -> unsecured.console().contains("NoSuchFileException")
-                        || unsecured.console().contains("nowhere/told"));
+                () -> unsecured.log().contains("NoSuchFileException")
+                        || unsecured.log().contains("nowhere/told"));
         assertTrue(unsecured.shell("carousel:ring").contains("Members"), "the node still runs");
         Files.delete(home.resolve("deploy/probe.jar"));
-        unsecured.await("it is removed", () -> unsecured.console().contains("0.9.0 was removed"));
+        unsecured.await("it is removed", () -> unsecured.log().contains("0.9.0 was removed"));
         ProbeBundle.drop(home.resolve("deploy/probe.jar"), ProbeBundle.HANGING, directory.resolve("told"));
         unsecured.await(
                 "the one that hangs is interrupted",
-                () -> unsecured.console().contains("bundle " + ProbeBundle.NAME + " 0.0.9 did not start within"));
+                () -> unsecured.log().contains("bundle " + ProbeBundle.NAME + " 0.0.9 did not start within"));
         Files.delete(home.resolve("deploy/probe.jar"));
         ProbeBundle.drop(home.resolve("deploy/next.jar"), "0.9.1", directory.resolve("next"));
         unsecured.await("the next one runs", () -> Files.exists(directory.resolve("next")));
         Files.delete(home.resolve("deploy/next.jar"));
-        unsecured.await("it is removed", () -> unsecured.console().contains("0.9.1 was removed"));
+        unsecured.await("it is removed", () -> unsecured.log().contains("0.9.1 was removed"));
         unsecured.process().destroy();
-        assertEquals(0, unsecured.awaitEnd(), unsecured::console);
+        assertEquals(0, unsecured.awaitExit(), unsecured::log);
 
         run(
                 "keytool",
@@ -75,13 +75,13 @@ class SignedDeploymentIT {
         Files.writeString(
                 home.resolve("etc/framework.properties"),
                 "carousel.signers=${carousel.etc}/signers.p12\ncarousel.signers.password=" + PASSWORD + "\n");
-        UnpackedNode node = unsecured.startAnother();
+        NodeProcess node = unsecured.startAnother();
         try {
             node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
             Path markerFile = directory.resolve("told");
             ProbeBundle.drop(home.resolve("deploy/unsigned.jar"), "1.0.0", markerFile);
             node.await(
-                    "it is refused", () -> node.console().contains("unsigned.jar is not deployed: it is not signed"));
+                    "it is refused", () -> node.log().contains("unsigned.jar is not deployed: it is not signed"));
             Path signed = directory.resolve("signed.jar");
             ProbeBundle.drop(signed, "1.0.1", markerFile);
             run("jarsigner", "-keystore", keys.toString(), "-storepass", PASSWORD, signed.toString(), "me");
@@ -93,7 +93,7 @@ class SignedDeploymentIT {
                             && Files.readString(markerFile).equals("1.0.1"));
             node.await(
                     "it is in the log",
-                    () -> node.console().contains("bundle " + ProbeBundle.NAME + " 1.0.1 was deployed from file:"));
+                    () -> node.log().contains("bundle " + ProbeBundle.NAME + " 1.0.1 was deployed from file:"));
             String providers = node.shell("carousel:providers");
             assertTrue(
                     providers.contains("Deployed at run time:") && providers.contains("deploy/signed.jar"), providers);
@@ -104,11 +104,11 @@ class SignedDeploymentIT {
         }
         Files.writeString(
                 home.resolve("etc/framework.properties"), "carousel.signers.of=all\n", StandardOpenOption.APPEND);
-        UnpackedNode refused = unsecured.startAnother();
-        assertEquals(1, refused.awaitEnd(), refused::console);
-        assertTrue(refused.console().contains(".jar is not installed: it is not signed"), refused.console());
+        NodeProcess refused = unsecured.startAnother();
+        assertEquals(1, refused.awaitExit(), refused::log);
+        assertTrue(refused.log().contains(".jar is not installed: it is not signed"), refused.log());
         signAll(home.resolve("bundles"), keys);
-        UnpackedNode accepted = unsecured.startAnother();
+        NodeProcess accepted = unsecured.startAnother();
         try {
             accepted.await(
                     "the node is ready", () -> Files.exists(accepted.state().resolve("ready")));

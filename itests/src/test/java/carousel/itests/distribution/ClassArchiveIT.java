@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.itests.fixture.UnpackedNode;
+import carousel.itests.fixture.NodeProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ class ClassArchiveIT {
 
     @Test
     void nodesUseTheArchiveUntilSomethingIsInstalled() throws Exception {
-        UnpackedNode first = UnpackedNode.start(Path.of(System.getProperty("minimal.archive")), directory);
+        NodeProcess first = NodeProcess.startUnpacked(Path.of(System.getProperty("minimal.archive")), directory);
         assertEquals(new UsedCaches(false, false), usedByReady(first));
 
         List<Path> before = content();
@@ -46,7 +46,7 @@ class ClassArchiveIT {
                 content(),
                 "nothing else is left behind");
 
-        UnpackedNode second = first.startAnother();
+        NodeProcess second = first.startAnother();
         replaceNetty(second);
         assertEquals(new UsedCaches(true, true), usedByReady(second));
 
@@ -56,20 +56,20 @@ class ClassArchiveIT {
         FileTime time = Files.getLastModifiedTime(jar);
         Files.write(jar, bytes);
         Files.setLastModifiedTime(jar, time);
-        UnpackedNode third = second.startAnother();
+        NodeProcess third = second.startAnother();
         assertEquals(new UsedCaches(true, false), usedByReady(third));
 
         Files.setLastModifiedTime(directory.resolve("bundles"), FileTime.from(Instant.now()));
-        UnpackedNode fourth = third.startAnother();
+        NodeProcess fourth = third.startAnother();
         assertEquals(new UsedCaches(false, false), usedByReady(fourth));
     }
 
     /** Refreshes the epoll bundle. It runs from the archive, and so do Netty's other bundles and the engine. */
-    private static void replaceNetty(UnpackedNode node) throws Exception {
+    private static void replaceNetty(NodeProcess node) throws Exception {
         node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
         String loaderOfEpoll = "((($.context getservicereference carousel.api.loop.EventLoop) bundle)"
                 + " loadClass io.netty.channel.epoll.Epoll) classLoader";
-        assertTrue(node.shell("(" + loaderOfEpoll + ") toString").contains("AppClassLoader"), node::console);
+        assertTrue(node.shell("(" + loaderOfEpoll + ") toString").contains("AppClassLoader"), node::log);
         try {
             node.shell("refresh io.netty.transport-classes-epoll");
         } catch (IOException e) {
@@ -77,8 +77,8 @@ class ClassArchiveIT {
         }
         node.await(
                 "a new event loop runs on epoll, and the node is synchronised again",
-                () -> node.console().split("The event loop runs on epoll", -1).length == 3
-                        && node.console().split("Completed service synchronization", -1).length == 3
+                () -> node.log().split("The event loop runs on epoll", -1).length == 3
+                        && node.log().split("Completed service synchronization", -1).length == 3
                         && node.shell("(" + loaderOfEpoll + ") toString").contains("epoll"));
     }
 
@@ -97,18 +97,18 @@ class ClassArchiveIT {
     private record UsedCaches(boolean classArchive, boolean bundleCache) {}
 
     /** Returns the caches that a ready node uses. Also checks that it stops cleanly and prints only log lines. */
-    private UsedCaches usedByReady(UnpackedNode node) throws Exception {
+    private UsedCaches usedByReady(NodeProcess node) throws Exception {
         try {
             node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
             boolean isMapped = Files.readString(
-                            Path.of("/proc/" + node.process().pid() + "/maps"))
+                            Path.of("/proc/" + node.pid() + "/maps"))
                     .contains(directory.resolve("classes.jsa").toString());
             assertTrue(node.shell("lb").contains("Active"), "bundles are there");
             boolean isCopied = isCopied(node);
-            node.await("all bundles are up", () -> node.console().contains("framework up"));
+            node.await("all bundles are up", () -> node.log().contains("framework up"));
             node.process().destroy();
-            assertEquals(0, node.awaitEnd(), node::console);
-            assertFalse(node.console().contains("[warning]"), node::console);
+            assertEquals(0, node.awaitExit(), node::log);
+            assertFalse(node.log().contains("[warning]"), node::log);
             return new UsedCaches(isMapped, isCopied);
         } finally {
             node.close();
@@ -118,7 +118,7 @@ class ClassArchiveIT {
     /**
      * The framework records each bundle's installation time. In a copied cache, that is the time of its preparation.
      */
-    private boolean isCopied(UnpackedNode node) throws IOException {
+    private boolean isCopied(NodeProcess node) throws IOException {
         Path prepared = directory.resolve("bundle-cache/bundle1/bundle.info");
         return Files.exists(prepared)
                 && Files.readString(prepared)

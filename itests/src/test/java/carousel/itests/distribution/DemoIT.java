@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Essential;
+import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.Soak;
-import carousel.itests.fixture.UnpackedNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -142,7 +142,7 @@ class DemoIT {
         Path script = Path.of("/usr/bin/script");
         assumeTrue(Files.isExecutable(script), "script(1) is not installed, which gives a program a terminal");
         Path location = Files.createDirectory(temporary.resolve("with a blank"));
-        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), location);
+        NodeProcess.unpack(Path.of(System.getProperty("full.archive")), location);
         Path output = temporary.resolve("terminal");
         String settings = "stty -a | md5sum";
         String line = before + settings + "; '" + location + "/bin/carousel-demo'; echo \"status $?\"; " + settings;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Essential;
+import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProbeBundle;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.UnpackedNode;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -33,11 +33,11 @@ class DistributionIT {
     @TempDir
     Path directory;
 
-    private UnpackedNode node;
+    private NodeProcess node;
 
     @BeforeEach
     void start() throws Exception {
-        node = UnpackedNode.start(Path.of(System.getProperty("minimal.archive")), directory);
+        node = NodeProcess.startUnpacked(Path.of(System.getProperty("minimal.archive")), directory);
         node.await("the shell listens", () -> Files.exists(node.state().resolve("shell.address")));
     }
 
@@ -49,7 +49,7 @@ class DistributionIT {
     @Test
     void everyBundleIsActiveAndTheNodeReady() throws Exception {
         node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
-        node.await("all bundles are up", () -> node.console().contains("framework up"));
+        node.await("all bundles are up", () -> node.log().contains("framework up"));
         node.shell("providers"); // starts the bundles that wait until they are needed
         List<String> idle = node.shell("lb -s")
                 .lines()
@@ -61,12 +61,12 @@ class DistributionIT {
 
     @Test
     void logsInCorosyncFormat() throws Exception {
-        node.await("all bundles are up", () -> node.console().contains("framework up"));
-        assertEquals(0, terminate(), node::console);
-        for (String written : node.console().lines().toList()) {
+        node.await("all bundles are up", () -> node.log().contains("framework up"));
+        assertEquals(0, terminate(), node::log);
+        for (String written : node.log().lines().toList()) {
             assertTrue(LOG_LINE.matcher(written).matches(), written);
         }
-        assertEquals(node.console(), Files.readString(node.state().resolve("carousel.log")));
+        assertEquals(node.log(), Files.readString(node.state().resolve("carousel.log")));
     }
 
     @Test
@@ -84,10 +84,10 @@ class DistributionIT {
 
     @Test
     void brokenJarIsReportedOnceAndHarmsNothing() throws Exception {
-        node.await("all bundles are up", () -> node.console().contains("framework up"));
+        node.await("all bundles are up", () -> node.log().contains("framework up"));
         String before = node.shell("lb");
         Files.writeString(node.home().resolve("deploy/broken.jar"), "this is not a jar");
-        node.await("it is reported", () -> node.console().contains("broken.jar"));
+        node.await("it is reported", () -> node.log().contains("broken.jar"));
         Path markerFile = directory.resolve("told");
         ProbeBundle.drop(node.home().resolve("deploy/probe.jar"), "1.0.0", markerFile);
         node.await("hot deployment continues", () -> Files.exists(markerFile));
@@ -95,33 +95,33 @@ class DistributionIT {
         node.await("more polls go by", () -> !Files.exists(markerFile));
         assertEquals(
                 1,
-                node.console()
+                node.log()
                         .lines()
                         .filter(text -> text.contains("broken.jar"))
                         .count(),
-                node::console);
+                node::log);
         node.await("all else is as before", () -> before.equals(node.shell("lb"))); // the file goes before its bundle
     }
 
     @Test
     void rejectsSecondNodeWithSameStateDirectory() throws Exception {
-        UnpackedNode second = node.startAnother();
-        assertEquals(18, second.awaitEnd(), second::console);
-        assertTrue(second.console().contains("process " + node.process().pid()), second::console);
+        NodeProcess second = node.startAnother();
+        assertEquals(18, second.awaitExit(), second::log);
+        assertTrue(second.log().contains("process " + node.pid()), second::log);
         assertTrue(
-                second.console().contains("error   [MAIN  ] Another Corosync instance is already running"),
-                second::console);
+                second.log().contains("error   [MAIN  ] Another Corosync instance is already running"),
+                second::log);
         assertTrue(
-                second.console()
+                second.log()
                         .contains(
                                 "error   [MAIN  ] Corosync Cluster Engine exiting with status 18 at StateDirectory.java:"),
-                second::console);
+                second::log);
         assertTrue(node.shell("lb").contains("Active"), "the first node still runs");
     }
 
     @Test
     void stopsCleanlyOnSigterm() throws Exception {
-        assertEquals(0, terminate(), node::console);
+        assertEquals(0, terminate(), node::log);
         for (String name : List.of("pid", "ready", "shell.address")) {
             assertFalse(Files.exists(node.state().resolve(name)), name);
         }
@@ -135,10 +135,10 @@ class DistributionIT {
     void logsShutdownInCorosyncWording() throws Exception {
         node.await(
                 "the start is over",
-                () -> node.console().contains("ready to provide service")
-                        && node.console().contains("framework up with"));
-        assertEquals(0, terminate(), node::console);
-        List<String> last = node.console()
+                () -> node.log().contains("ready to provide service")
+                        && node.log().contains("framework up with"));
+        assertEquals(0, terminate(), node::log);
+        List<String> last = node.log()
                 .lines()
                 .map(line -> line.substring(line.indexOf('.') + 5)) // after the timestamp
                 .dropWhile(line -> !line.contains("shut down"))
@@ -146,27 +146,27 @@ class DistributionIT {
                 .toList();
         assertEquals("notice  [MAIN  ] Node was shut down by a signal", last.get(0));
         assertEquals("notice  [SERV  ] Unloading all Corosync service engines.", last.get(1));
-        assertTrue(last.get(2).startsWith("notice  [SERV  ] Service engine unloaded: "), node::console);
+        assertTrue(last.get(2).startsWith("notice  [SERV  ] Service engine unloaded: "), node::log);
         assertEquals("notice  [MAIN  ] Corosync Cluster Engine exiting normally", last.get(last.size() - 1));
     }
 
     @Test
     void stateIsDumpedOnRequest() throws Exception {
-        node.await("a ring is formed", () -> node.console().contains("ready to provide service"));
-        Process kill = new ProcessBuilder("kill", "-USR2", "" + node.process().pid())
+        node.await("a ring is formed", () -> node.log().contains("ready to provide service"));
+        Process kill = new ProcessBuilder("kill", "-USR2", "" + node.pid())
                 .inheritIO()
                 .start();
         assertEquals(0, kill.waitFor());
         node.await(
                 "the ring and the services are reported",
-                () -> node.console().contains("ring 1.") && node.console().contains("service engine 2: "));
+                () -> node.log().contains("ring 1.") && node.log().contains("service engine 2: "));
         assertTrue(node.process().isAlive());
     }
 
     @Test
     void exitsWithItsParent() throws Exception {
         node.process().getOutputStream().close();
-        assertEquals(0, node.awaitEnd(), node::console);
+        assertEquals(0, node.awaitExit(), node::log);
     }
 
     @Test
@@ -261,6 +261,6 @@ class DistributionIT {
     /** Sends only the signal. {@code Process.destroy} would also close standard input, which stops the node too. */
     private int terminate() throws InterruptedException {
         node.process().toHandle().destroy();
-        return node.awaitEnd();
+        return node.awaitExit();
     }
 }

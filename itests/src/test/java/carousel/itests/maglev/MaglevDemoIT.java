@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
-import carousel.itests.fixture.UnpackedNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class MaglevDemoIT {
     void completesDownloadsAndCleansUp() throws Exception {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), directory);
+        NodeProcess.unpack(Path.of(System.getProperty("full.archive")), directory);
         ProgramRun demo = ProgramRun.of(directory, List.of(DEMO, directory.toString(), "--seconds", "15"), 120);
         assertEquals(0, demo.status(), demo::toString);
         List<String> printed = demo.output().lines().toList();
@@ -67,7 +67,7 @@ class MaglevDemoIT {
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         Path script = Path.of("/usr/bin/script");
         assumeTrue(Files.isExecutable(script), "script(1) is not installed, which gives a program a terminal");
-        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), directory);
+        NodeProcess.unpack(Path.of(System.getProperty("full.archive")), directory);
         Path output = terminal.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(
                 script.toString(), "-q", "-e", "-f", "-c", "'" + DEMO + "' '" + directory + "'", "/dev/null");

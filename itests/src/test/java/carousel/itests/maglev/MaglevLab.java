@@ -6,7 +6,6 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
-import carousel.itests.fixture.UnpackedNode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -80,7 +79,7 @@ final class MaglevLab {
     /** Starts balancers from 1 on, and waits until all of them balance. */
     void start(Path configuration, int balancers) throws IOException, InterruptedException {
         Files.createDirectory(distribution);
-        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), distribution);
+        NodeProcess.unpack(Path.of(System.getProperty("full.archive")), distribution);
         int[] numbers = IntStream.rangeClosed(1, balancers).toArray();
         script("up", numbers);
         compileBackend();

@@ -3,7 +3,6 @@ package carousel.itests.maglev;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.itests.fixture.NodeProcess;
-import carousel.itests.fixture.UnpackedNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -76,7 +75,7 @@ final class TwoServerLab {
                                 .replace("to_syslog", "to_stderr")
                         + furtherSections);
         Path distribution = Files.createDirectory(directory.resolve("distribution"));
-        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), distribution);
+        NodeProcess.unpack(Path.of(System.getProperty("full.archive")), distribution);
         String setting = tutorial("sysctl -w").lines().findFirst().orElseThrow();
         for (int number = 1; number <= 2; number++) {
             String host = "server" + number;

@@ -3,7 +3,7 @@ package carousel.itests.monitoring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.itests.fixture.UnpackedNode;
+import carousel.itests.fixture.NodeProcess;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,11 +24,11 @@ class MetricsIT {
     @TempDir
     Path directory;
 
-    private UnpackedNode node;
+    private NodeProcess node;
 
     @BeforeEach
     void start() throws Exception {
-        node = UnpackedNode.start(Path.of(System.getProperty("full.archive")), directory);
+        node = NodeProcess.startUnpacked(Path.of(System.getProperty("full.archive")), directory);
         node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
     }
 
@@ -39,7 +39,7 @@ class MetricsIT {
 
     /** Returns the metrics URL that the node logged last. */
     private String address() {
-        Matcher served = SERVED.matcher(node.console());
+        Matcher served = SERVED.matcher(node.log());
         String address = "";
         while (served.find()) {
             address = served.group(1);
@@ -69,14 +69,14 @@ class MetricsIT {
                 metrics);
         assertEquals("ready\n", scrape(address().replace("/metrics", "/-/ready")));
 
-        String served = node.console();
+        String served = node.log();
         Files.writeString(settings, "http.port = 70000\n");
         node.await(
                 "the port is refused",
-                () -> node.console().contains("http.port is 70000, expected a number from 0 to 65535"));
+                () -> node.log().contains("http.port is 70000, expected a number from 0 to 65535"));
         assertTrue(node.shell("carousel:ring").contains("Synchronised"), served);
         Files.writeString(settings, "http.enabled = false\nhttp.port = 0\n");
         node.process().destroy();
-        assertEquals(0, node.awaitEnd(), node::console);
+        assertEquals(0, node.awaitExit(), node::log);
     }
 }

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
-import carousel.itests.fixture.UnpackedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +93,7 @@ class SingletonIT {
         Files.setPosixFilePermissions(
                 Files.createFile(directory.resolve("starts")), PosixFilePermissions.fromString("rw-rw-rw-"));
         Path distribution = Files.createDirectory(directory.resolve("distribution"));
-        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), distribution);
+        NodeProcess.unpack(Path.of(System.getProperty("full.archive")), distribution);
         ring = NamespaceRing.started(distribution, directory, daemons, size - daemons, (nodes, id) -> {
             Path file = nodes.configuration(id);
             Files.writeString(file, Files.readString(file).replace("quorum {", "quorum {\n" + quorumKeys));

@@ -7,7 +7,6 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.EarlierDistribution;
 import carousel.itests.fixture.LoadBundle;
 import carousel.itests.fixture.NodeProcess;
-import carousel.itests.fixture.UnpackedNode;
 import carousel.itests.fixture.traffic.LoadPeer;
 import carousel.itests.fixture.traffic.MessageLog;
 import carousel.itests.fixture.traffic.Traffic;
@@ -155,7 +154,7 @@ final class RollingCluster {
     }
 
     void upgrade(int id, EarlierDistribution from) throws Exception {
-        replace(id, home -> UnpackedNode.unpack(from.currentArchive(), home));
+        replace(id, home -> NodeProcess.unpack(from.currentArchive(), home));
     }
 
     void rollBack(int id, EarlierDistribution to) throws Exception {

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProbeBundle;
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.UnpackedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class UpgradeInPlaceIT {
     @Test
     void newerArchiveReplacesOnlyTheDistribution() throws Exception {
         Path home = Files.createDirectory(directory.resolve("carousel"));
-        UnpackedNode older = UnpackedNode.start(ARCHIVE, home);
+        NodeProcess older = NodeProcess.startUnpacked(ARCHIVE, home);
         stop(older);
         makeOlder(home);
         Path markerFile = directory.resolve("told");
@@ -40,29 +40,29 @@ class UpgradeInPlaceIT {
                 Files.readString(home.resolve("etc/framework.properties")) + "own.property=kept\n");
         Files.writeString(home.resolve("state/ringid_1"), "keepthis");
 
-        UnpackedNode.unpack(ARCHIVE, home);
+        NodeProcess.unpack(ARCHIVE, home);
 
         assertEquals("keepthis", Files.readString(home.resolve("state/ringid_1")));
         Files.delete(home.resolve("state/ringid_1")); // This is not a ring id.
-        UnpackedNode newer = older.startAnother();
+        NodeProcess newer = older.startAnother();
         try {
             newer.await("the node is ready", () -> Files.exists(newer.state().resolve("ready")));
             newer.await("the deployed bundle runs", () -> Files.exists(markerFile));
             String bundles = newer.shell("lb -s");
             assertEquals(1, count(bundles, "carousel.engine"), bundles);
             assertEquals(1, count(bundles, "carousel.totem"), bundles);
-            String command = Files.readString(Path.of("/proc/" + newer.process().pid() + "/cmdline"));
+            String command = Files.readString(Path.of("/proc/" + newer.pid() + "/cmdline"));
             assertTrue(command.contains("-Dmine=kept"), command);
             assertFalse(command.contains("-0.0.1.jar"), "no program of the older one");
             assertEquals(
                     1,
-                    newer.console()
+                    newer.log()
                             .lines()
                             .filter(line ->
                                     line.contains("jars that are not part of this distribution and are not started: ")
                                             && line.contains(" carousel.engine-0.0.1.jar,"))
                             .count(),
-                    newer::console);
+                    newer::log);
             ProgramRun check = ProgramRun.of(
                     home, List.of(home.resolve("bin/carousel-check").toString(), "state/corosync.conf"));
             assertEquals(0, check.status(), check::toString);
@@ -84,33 +84,33 @@ class UpgradeInPlaceIT {
                 "\ufeff# mine\r\n"
                         + Files.readString(home(home).resolve("defaults/jvm.options"))
                                 .replace("\n", "\r\n") + "  # more\r\n-Dmine=kept\r\n");
-        UnpackedNode first = UnpackedNode.start(ARCHIVE, home);
+        NodeProcess first = NodeProcess.startUnpacked(ARCHIVE, home);
         stop(first);
-        UnpackedNode node =
+        NodeProcess node =
                 first.startAnother("--etc", etc.toString(), "--deploy=" + deploy, "--process-name", "nodeofit");
         try {
             node.await("the deployed bundle runs", () -> Files.exists(markerFile));
-            String command = Files.readString(Path.of("/proc/" + node.process().pid() + "/cmdline"));
+            String command = Files.readString(Path.of("/proc/" + node.pid() + "/cmdline"));
             assertTrue(command.startsWith("nodeofit\0"), command);
             assertTrue(command.contains("\0-Dmine=kept\0"), command);
             assertEquals(
                     "nodeofit\n",
-                    Files.readString(Path.of("/proc/" + node.process().pid() + "/comm")));
+                    Files.readString(Path.of("/proc/" + node.pid() + "/comm")));
         } finally {
             node.close();
         }
     }
 
     private static Path home(Path home) throws IOException, InterruptedException {
-        UnpackedNode.unpack(ARCHIVE, home);
+        NodeProcess.unpack(ARCHIVE, home);
         return home;
     }
 
-    private static void stop(UnpackedNode node) throws InterruptedException {
+    private static void stop(NodeProcess node) throws InterruptedException {
         try {
             node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
             node.process().destroy();
-            assertEquals(0, node.awaitEnd(), node::console);
+            assertEquals(0, node.awaitExit(), node::log);
         } finally {
             node.close();
         }
