@@ -6,13 +6,13 @@ import carousel.totem.internal.wire.OrfToken;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** The most recently sent token or commit token, kept for retransmission (protocol rules K-5, T-14). */
+/** The most recent token or commit token and its location. It is kept for retransmission (rules K-5, T-14). */
 public final class LastToken {
     private final TotemNetwork network;
     private ByteBuffer bytes = allocate(OrfToken.MAX_LENGTH);
     private int length;
     private int target;
-    private boolean isSent;
+    private TokenLocation location = TokenLocation.AWAY;
 
     public LastToken(TotemNetwork network) {
         this.network = network;
@@ -32,6 +32,7 @@ public final class LastToken {
             bytes.put(i, (byte) 0);
         }
         length = tokenLength;
+        location = TokenLocation.VISITING;
         return bytes;
     }
 
@@ -42,6 +43,7 @@ public final class LastToken {
         }
         bytes.clear().put(0, received, at, tokenLength);
         length = tokenLength;
+        location = TokenLocation.VISITING;
         return bytes;
     }
 
@@ -53,18 +55,20 @@ public final class LastToken {
     public void finish(int tokenLength, int nodeId, int targetNodeId) {
         length = tokenLength;
         target = targetNodeId;
-        isSent = false;
         Header.nodeId(bytes, 0, nodeId);
         Header.target(bytes, 0, targetNodeId);
     }
 
-    /** Returns whether the token has been sent. After that it may only be retransmitted unchanged. */
-    boolean isSent() {
-        return isSent;
+    TokenLocation location() {
+        return location;
+    }
+
+    void moveTo(TokenLocation next) {
+        location = next;
     }
 
     public void send() {
-        isSent = true;
+        location = location.afterSending();
         network.unicast(target, bytes.limit(length).position(0));
         bytes.clear();
     }

@@ -5,7 +5,7 @@ import carousel.totem.internal.RingContext;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The state and timers of a token that is parked at this member. To the other members, that is one long visit, so the
+ * The allowance and timers of a token that is parked at this member. To the other members, that is one long visit, so the
  * flow control limit of one visit applies to everything that this member sends meanwhile (protocol rule Y-5).
  */
 final class ParkedVisit {
@@ -25,7 +25,6 @@ final class ParkedVisit {
     private final LoopTimer confirmationTimer;
     private final DeferredTask sendTask;
 
-    private boolean isActive;
     private boolean isUrgent;
     private int allowed;
     private int sent;
@@ -33,22 +32,17 @@ final class ParkedVisit {
     /**
      * Creates an instance.
      *
-     * @param send sends the queued messages with the parked token
+     * @param send sends the queued messages with the parked token; may run after the visit has ended
      * @param release forwards the parked token
      */
     ParkedVisit(RingContext context, Runnable send, Runnable release) {
         endTimer = context.newTimer(release);
         confirmationTimer = context.newTimer(release);
-        sendTask = new DeferredTask(context, () -> {
-            if (isActive) {
-                send.run();
-            }
-        });
+        sendTask = new DeferredTask(context, send);
     }
 
     /** Parks the token for at most {@code nanos}. Sending does not extend that time. */
     void park(long nanos, int allowedMessages) {
-        isActive = true;
         isUrgent = false;
         allowed = allowedMessages;
         sent = 0;
@@ -62,15 +56,8 @@ final class ParkedVisit {
     }
 
     void end() {
-        if (isActive) {
-            isActive = false;
-            endTimer.cancel();
-            confirmationTimer.cancel();
-        }
-    }
-
-    boolean isActive() {
-        return isActive;
+        endTimer.cancel();
+        confirmationTimer.cancel();
     }
 
     /** Sends after the tasks that the event loop has queued, so that their messages share a frame. */

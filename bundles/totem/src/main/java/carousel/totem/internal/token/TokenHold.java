@@ -13,6 +13,9 @@ import java.nio.ByteOrder;
  * Detects an idle ring, in which the representative holds the token for a while instead of forwarding it. The other
  * members infer the hold from the token's unchanged sequence number, and must request the token when they need to send
  * (protocol rules T-2, T-3; totem-protocol 11).
+ *
+ * <p>The hold is a mode of the ring, not a {@link TokenLocation}. It stays in effect while the token makes its rotation
+ * between two holds, and a request can end it before the representative has forwarded the token.
  */
 final class TokenHold {
     private final RingContext context;
@@ -27,7 +30,7 @@ final class TokenHold {
     /** The number of token visits in a row without a new message. */
     private int seqUnchanged;
 
-    private boolean isHeld;
+    private boolean isInEffect;
 
     /** Like {@link #seqUnchanged}, but not reset by a request for the token, which the representative may have missed. */
     private long idleVisits;
@@ -45,7 +48,7 @@ final class TokenHold {
         lastSeq = context.start.messageSeq() - 1;
         seqUnchanged = 0;
         delay.reset();
-        isHeld = false;
+        isInEffect = false;
         idleVisits = 0;
     }
 
@@ -65,7 +68,7 @@ final class TokenHold {
         int limit = context.settings.seqnoUnchangedConst();
         boolean isAlone = context.newMembers.size() == 1; // If alone, no other member waits for a held token.
         boolean isPrompt = isAlone || context.isParkingEnabled; // The delay would cost CPU time (protocol rule Y-10).
-        isHeld = context.isRepresentative()
+        isInEffect = context.isRepresentative()
                 ? seqUnchanged > limit && (isPrompt || delay.isOver(context.loop.nanoTime()))
                 : seqUnchanged >= limit;
     }
@@ -73,7 +76,7 @@ final class TokenHold {
     /** Restarts the idle count, because the members park the token instead (protocol rule Y-1). */
     void suspend() {
         seqUnchanged = 0;
-        isHeld = false;
+        isInEffect = false;
     }
 
     /** Returns whether the last token visit showed no new message. */
@@ -86,27 +89,27 @@ final class TokenHold {
         return idleVisits >= context.settings.seqnoUnchangedConst() - 1;
     }
 
-    /** Returns whether this node believes that the representative holds the token. */
-    boolean isHeld() {
-        return isHeld;
+    /** Returns whether this node believes that the representative holds the token at each visit. */
+    boolean isInEffect() {
+        return isInEffect;
     }
 
-    /** Returns whether this node is the representative and holds the token. */
-    boolean isHeldHere() {
-        return isHeld && context.isRepresentative();
+    /** Returns whether this node is the representative and holds the token at each visit. */
+    boolean isInEffectHere() {
+        return isInEffect && context.isRepresentative();
     }
 
     /** Ends the hold, because there is traffic or no token is circulating. */
     void end() {
-        isHeld = false;
+        isInEffect = false;
     }
 
     /** Requests the token from the representative if it is being held (protocol rule H-2). */
     void requestToken() {
-        if (!isHeld || states.is(RingState.GATHER) || states.is(RingState.COMMIT)) {
+        if (!isInEffect || states.is(RingState.GATHER) || states.is(RingState.COMMIT)) {
             return;
         }
-        isHeld = false;
+        isInEffect = false;
         if (context.isRepresentative()) { // This node holds the token itself (protocol rule H-4).
             delay.reset(); // Allow the next hold at once: this node can end a hold without waiting.
             ownRequest.start(0); // Release the token after this loop iteration, to batch its messages.
@@ -130,7 +133,7 @@ final class TokenHold {
 
     /** Records a request for the token, and restarts the idle count so that the token is not held again soon. */
     void tokenRequested() {
-        if (isHeldHere()) {
+        if (isInEffectHere()) {
             delay.requested(context.loop.nanoTime());
         }
         seqUnchanged = 0;

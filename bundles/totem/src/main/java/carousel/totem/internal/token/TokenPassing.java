@@ -18,7 +18,10 @@ import carousel.totem.internal.wire.RingIdField;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Processes each token visit and forwards the token, as specified in totem-protocol 11. */
+/**
+ * Processes each token visit and forwards the token, as specified in totem-protocol 11. {@link TokenLocation} lists the
+ * reasons for which the token can stay at this member after a visit.
+ */
 public final class TokenPassing {
     /**
      * Memory is released after it has been unused for this long. Releasing it whenever the ring is idle would make
@@ -62,11 +65,6 @@ public final class TokenPassing {
     private int thisSeqno;
     /** When unused memory was last released. */
     private long trimmedNanos;
-    /**
-     * Whether this node holds the token of an installed ring and has sent nothing with it. It can then send new
-     * messages before it forwards the token (protocol rule H-4).
-     */
-    private boolean isResumable;
 
     public TokenPassing(
             RingContext context,
@@ -99,7 +97,7 @@ public final class TokenPassing {
 
     /** Makes the token come to this member soon, in case it is held or parked (protocol rules H-2, Y-4). */
     public void requestToken() {
-        if (parked.isActive()) {
+        if (location().isInParkedVisit()) {
             parked.scheduleSend();
         } else if (parking.requestToken()) {
             timers.retransmission().tokenRequested();
@@ -130,7 +128,7 @@ public final class TokenPassing {
         hold.end();
         parking.reset();
         parked.end();
-        isResumable = false;
+        context.lastToken.moveTo(TokenLocation.AWAY);
     }
 
     /** Resets flow control and starts the timers for the commit token (protocol rule K-2.6). */
@@ -157,13 +155,13 @@ public final class TokenPassing {
             return;
         }
         if (!SequenceNumber.precedes(tokenSeq, OrfToken.tokenSeq(received, at))) { // duplicate (protocol rule T-5)
-            if (!hold.isHeldHere() && !parked.isActive()) {
+            if (!hold.isInEffectHere() && !location().isInParkedVisit()) {
                 heartbeat.tokenReceived();
             }
             return;
         }
         context.statistics.tokensReceived++;
-        parked.end();
+        endParkedVisit();
         int length = OrfToken.length(OrfToken.rtrEntries(received, at));
         ByteBuffer token = context.lastToken.begin(received, at, length);
         hold.tokenReceived(OrfToken.seq(token, 0));
@@ -205,8 +203,7 @@ public final class TokenPassing {
         }
         boolean isComplete = !recovering && !isRepairing && window.aru() == OrfToken.seq(token, 0);
         parkIfPossible(token, isComplete, sent > 0, nowNanos);
-        isResumable = hold.isHeldHere() && !recovering && retransmitted == 0;
-        pass(token, recovering, nowNanos);
+        pass(token, recovering, retransmitted > 0, nowNanos);
     }
 
     /** Decides whether the token stays at this member after the visit (protocol rules Y-3, Y-10). */
@@ -214,12 +211,14 @@ public final class TokenPassing {
         boolean hasBacklog = sendQueues.isTokenWanted();
         if (parking.visited(isComplete, hasSent, hasBacklog, nowNanos)) {
             parked.park(timers.holdNanos(), flowControl.allowed(token, 0));
-        } else if (!hasSent && !hasBacklog && !hold.isHeld() && parking.mayLinger(nowNanos)) {
+            context.lastToken.moveTo(TokenLocation.PARKED);
+        } else if (!hasSent && !hasBacklog && !hold.isInEffect() && parking.mayLinger(nowNanos)) {
             parked.linger(flowControl.allowed(token, 0));
+            context.lastToken.moveTo(TokenLocation.PARKED);
         }
         if (parking.isAgreed()) {
             hold.suspend();
-            if (parked.isActive() || parking.mayStayAway()) {
+            if (location() == TokenLocation.PARKED || parking.mayStayAway()) {
                 timers.startMergeUnlessRunning(); // The ring is idle from now on (protocol rule M-1).
             }
         }
@@ -229,7 +228,7 @@ public final class TokenPassing {
      * Forwards the token and only then delivers messages, so that the next member does not have to wait while this node
      * processes them (protocol rules T-14 to T-16).
      */
-    private void pass(ByteBuffer token, boolean recovering, long nowNanos) {
+    private void pass(ByteBuffer token, boolean recovering, boolean hasRetransmitted, long nowNanos) {
         tokenSeq = OrfToken.tokenSeq(token, 0);
         OrfToken.tokenSeq(token, 0, tokenSeq + 1);
         boolean install = recovering && recovery.visit(token);
@@ -241,21 +240,19 @@ public final class TokenPassing {
                 return;
             }
         }
-        boolean isHeldHere = hold.isHeldHere();
-        boolean isParkedHere = parked.isActive();
-        if (!isHeldHere && !isParkedHere) {
-            long delayNanos = delayNanos(sendQueues.takeAddedCount());
-            if (delayNanos > 0) {
-                delayTimer.start(delayNanos);
-            } else {
-                sendToken();
-            }
+        boolean isHeldHere = hold.isInEffectHere();
+        boolean isParkedHere = location() == TokenLocation.PARKED;
+        if (isHeldHere) {
+            boolean isResumable = !recovering && !hasRetransmitted;
+            context.lastToken.moveTo(isResumable ? TokenLocation.HELD : TokenLocation.HELD_AFTER_REPAIR);
+        } else if (!isParkedHere) {
+            sendOrPace();
         }
         deliverIfOperational(); // including this node's own messages (protocol rule T-15)
         if (!context.running || states.is(RingState.GATHER)) {
             return;
         }
-        timers.tokenSent(hold.isHeld() || isParkedHere || parking.mayStayAway());
+        timers.tokenSent(hold.isInEffect() || isParkedHere || parking.mayStayAway());
         if (isHeldHere) {
             timers.startHold();
         }
@@ -286,10 +283,21 @@ public final class TokenPassing {
         context.lastToken.finish(parking.writeTrailer(token), context.nodeId, context.newMembers.next(context.nodeId));
     }
 
-    /** Returns how long to delay the token so that more messages share a frame. Usually 0. */
-    private long delayNanos(int addedMessages) {
+    private TokenLocation location() {
+        return context.lastToken.location();
+    }
+
+    /** Forwards the token. On a fast ring, it may first wait so that more messages share a frame. */
+    private void sendOrPace() {
+        int addedMessages = sendQueues.takeAddedCount();
         boolean mayDelay = states.is(RingState.OPERATIONAL) && context.newMembers.size() > 1 && !context.isLeaving;
-        return mayDelay ? pace.delayNanos(addedMessages, sentBytes) : 0;
+        long delayNanos = mayDelay ? pace.delayNanos(addedMessages, sentBytes) : 0;
+        if (delayNanos > 0) {
+            context.lastToken.moveTo(TokenLocation.PACED);
+            delayTimer.start(delayNanos);
+        } else {
+            sendToken();
+        }
     }
 
     private void sendToken() {
@@ -371,14 +379,14 @@ public final class TokenPassing {
     /** Handles a member's request for the held token. If this node is the representative, it forwards the token. */
     public void holdCancelReceived() {
         hold.tokenRequested();
-        if (parked.isActive()) {
+        if (location().isInParkedVisit()) {
             releaseParkedOnRequest();
             return;
         }
         if (context.isRepresentative() && !states.is(RingState.GATHER)) {
             timers.stopHold();
             delayTimer.cancel();
-            if (isResumable && !context.lastToken.isSent()) {
+            if (location() == TokenLocation.HELD) {
                 resumeVisit();
             } else {
                 timers.releaseToken();
@@ -397,11 +405,11 @@ public final class TokenPassing {
         if (!states.is(RingState.OPERATIONAL) || !parking.requestReceived(requesterTokenSeq)) {
             return;
         }
-        if (parked.isActive()) {
+        if (location().isInParkedVisit()) {
             releaseParkedOnRequest();
-        } else if (hold.isHeldHere()) { // The agreement has ended since the requester's last visit.
+        } else if (hold.isInEffectHere()) { // The agreement has ended since the requester's last visit.
             holdCancelReceived();
-        } else if (isRepeated && context.lastToken.isSent() && parking.takeFirstRepetition()) {
+        } else if (isRepeated && location() == TokenLocation.AWAY && parking.takeFirstRepetition()) {
             timers.retransmission().tokenMissed();
         }
     }
@@ -428,6 +436,9 @@ public final class TokenPassing {
      * costs more than a message. A burst forwards it, so that more messages share each frame (protocol rule Y-9).
      */
     private void sendOrReleaseParked() {
+        if (!location().isInParkedVisit()) {
+            return;
+        }
         boolean isBurst = sendQueues.takeAddedCount() >= TokenPacing.MIN_MESSAGES;
         if (sendParked()
                 && !isBurst
@@ -454,8 +465,8 @@ public final class TokenPassing {
 
     /** Sends as many queued messages as the parked token allows, and returns whether there were any (rule Y-5). */
     private boolean sendParked() {
-        if (context.lastToken.isSent()) {
-            return false; // This node was paused, and the retransmit timer has forwarded the token.
+        if (location() != TokenLocation.PARKED) {
+            return false;
         }
         ByteBuffer token = context.lastToken.bytes();
         sendQueues.inUse().flush();
@@ -478,13 +489,20 @@ public final class TokenPassing {
      */
     private void forwardParked() {
         boolean isUrgent = parked.isUrgent();
-        boolean isFirstCopy = !context.lastToken.isSent();
-        parked.end();
+        boolean isFirstCopy = location() == TokenLocation.PARKED;
+        endParkedVisit();
         timers.releaseToken();
         long nowNanos = context.loop.nanoTime();
         pace.passed(nowNanos);
         if (isUrgent && isFirstCopy) {
             timers.retransmission().tokenSent(nowNanos, false);
+        }
+    }
+
+    private void endParkedVisit() {
+        if (location().isInParkedVisit()) {
+            parked.end();
+            context.lastToken.moveTo(location().isSent() ? TokenLocation.AWAY : TokenLocation.VISITING);
         }
     }
 
@@ -510,7 +528,7 @@ public final class TokenPassing {
     private void trim() {
         context.pool.trim();
         delivery.trim();
-        if (hold.isHeld() || (parking.isAgreed() && hold.wasIdleVisit())) {
+        if (hold.isInEffect() || (parking.isAgreed() && hold.wasIdleVisit())) {
             context.ringWindow.trim();
         }
     }

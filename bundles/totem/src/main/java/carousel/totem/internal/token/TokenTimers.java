@@ -117,7 +117,7 @@ public final class TokenTimers {
 
     /** Sends the token that this node holds, or a duplicate if it has already been sent. */
     void releaseToken() {
-        if (!context.lastToken.isSent()) {
+        if (!context.lastToken.location().isSent()) {
             states.failover().tokenSent();
         }
         context.lastToken.send();
