@@ -4,7 +4,9 @@ import carousel.api.log.Priority;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
+import carousel.totem.internal.failover.DetectionMode;
 import carousel.totem.internal.failover.Failover;
+import carousel.totem.internal.failover.FailoverTiming;
 import carousel.totem.internal.lease.LeaseKeeper;
 import carousel.totem.internal.membership.CommitGate;
 import carousel.totem.internal.membership.Commitment;
@@ -42,7 +44,7 @@ import java.nio.ByteBuffer;
  *
  * <p>{@link DatagramIntake} shows how each datagram is handled in each state.
  */
-public final class RingStates {
+final class RingStates implements RingTransitions {
     private final RingContext context;
     private final Failover failover;
     private final LeaseKeeper leaseKeeper;
@@ -62,23 +64,20 @@ public final class RingStates {
      */
     RingStates(RingContext context, SendQueues sendQueues, Runnable visitEnded) {
         this.context = context;
-        failover = new Failover(context, this);
-        leaseKeeper = new LeaseKeeper(context, this);
-        gate = new CommitGate(context, this);
+        leaseKeeper = new LeaseKeeper(context, new LeaseOwner());
+        failover = new Failover(context, this, new FailoverMembership(), leaseKeeper);
+        gate = new CommitGate(context, this, failover.mode(), leaseKeeper, new CommitRetry());
         delivery = new Delivery(context);
         recovery = new Recovery(context);
         installation = new Installation(context, delivery);
-        tokenPassing = new TokenPassing(context, this, recovery, delivery, sendQueues, visitEnded);
-        gathering = new Gathering(context, this, tokenPassing.timers());
+        tokenPassing = new TokenPassing(context, this, failover, gate, recovery, delivery, sendQueues, visitEnded);
+        gathering = new Gathering(context, this, failover, leaseKeeper, gate, tokenPassing.timers());
         commitment = new Commitment(context, this, gathering);
     }
 
+    @Override
     public RingState current() {
         return current;
-    }
-
-    public boolean is(RingState state) {
-        return current == state;
     }
 
     Delivery delivery() {
@@ -89,27 +88,23 @@ public final class RingStates {
         return tokenPassing;
     }
 
-    public Gathering gathering() {
+    Gathering gathering() {
         return gathering;
     }
 
-    public Commitment commitment() {
+    Commitment commitment() {
         return commitment;
     }
 
-    public Failover failover() {
+    Failover failover() {
         return failover;
     }
 
-    public LeaseKeeper leaseKeeper() {
+    LeaseKeeper leaseKeeper() {
         return leaseKeeper;
     }
 
-    public CommitGate gate() {
-        return gate;
-    }
-
-    /** Moves from any state to GATHER to find the members of the next ring (protocol rule G-1). */
+    @Override
     public void gather(GatherReason reason) {
         RingContext.LOG.debug("entering GATHER state from {}.", reason);
         moveTo(RingState.GATHER);
@@ -118,7 +113,7 @@ public final class RingStates {
         failover.scheduleCheck();
     }
 
-    /** Forms a ring with this node as its only member, without waiting for other nodes (protocol rule U-3). */
+    @Override
     public void withdraw() {
         RingContext.LOG.debug("withdrawing from ring {}.", context.ringId);
         moveTo(RingState.GATHER);
@@ -132,14 +127,14 @@ public final class RingStates {
         }
     }
 
-    /** Proposes the agreed candidates as a ring by creating a commit token (protocol rule K-1). */
+    @Override
     public void propose() {
         if (gate.admits(gathering.candidates())) {
             commit(commitment.create(gathering.candidates()));
         }
     }
 
-    /** Commits the ring of a received commit token that lists exactly the candidates (protocol rule K-4). */
+    @Override
     public void accept(ByteBuffer token, int at, int length) {
         if (gate.admits(gathering.candidates())) {
             commit(context.lastToken.begin(token, at, length));
@@ -168,10 +163,7 @@ public final class RingStates {
         commitment.send(token);
     }
 
-    /**
-     * Moves from COMMIT to RECOVERY when the commit token returns with every member's entry (protocol rules K-6, K-7,
-     * R-1).
-     */
+    @Override
     public void recover(ByteBuffer commitToken, int at) {
         RingContext.LOG.debug("entering RECOVERY state for ring {}.", context.ringId);
         moveTo(RingState.RECOVERY);
@@ -180,10 +172,7 @@ public final class RingStates {
         commitment.forward(commitToken, at);
     }
 
-    /**
-     * Sends the ring's first token when all members have entered RECOVERY. Only the representative does this, once
-     * (protocol rule K-8).
-     */
+    @Override
     public void originateToken() {
         if (context.isRepresentative() && recovery.originateToken()) {
             context.lastToken.send();
@@ -191,8 +180,9 @@ public final class RingStates {
         }
     }
 
-    /** Moves from RECOVERY to OPERATIONAL and replaces the old ring. The protocol prescribes the order of the steps. */
+    @Override
     public void install() {
+        // The protocol prescribes the order of these steps.
         installation.deliverRecovered();
         installation.announceTransition(recovery.transitional());
         installation.deliverAfterGaps(recovery.transitional());
@@ -205,10 +195,7 @@ public final class RingStates {
         installation.announceRing();
     }
 
-    /**
-     * Handles a token timeout by entering GATHER or, if already in GATHER, by starting the next round (protocol rule
-     * X-2).
-     */
+    @Override
     public void tokenLost() {
         context.statistics.count(lost(current));
         switch (current) {
@@ -224,6 +211,11 @@ public final class RingStates {
             case COMMIT -> gather(GatherReason.TOKEN_LOST_IN_COMMIT);
             case RECOVERY -> gather(GatherReason.TOKEN_LOST_IN_RECOVERY);
         }
+    }
+
+    @Override
+    public void failedToReceive() {
+        gathering.reportFailedToReceive();
     }
 
     private void moveTo(RingState next) {
@@ -256,5 +248,58 @@ public final class RingStates {
             case COMMIT -> RingCounter.COMMIT_TOKEN_LOST;
             case RECOVERY -> RingCounter.RECOVERY_TOKEN_LOST;
         };
+    }
+
+    // The parts call each other in both directions. These classes carry the calls to parts that are created later.
+
+    private final class LeaseOwner implements LeaseKeeper.Owner {
+        @Override
+        public DetectionMode mode() {
+            return failover.mode();
+        }
+
+        @Override
+        public FailoverTiming timing() {
+            return failover.timing();
+        }
+
+        @Override
+        public boolean isCandidate(int nodeId) {
+            return gathering.isCandidate(nodeId);
+        }
+
+        @Override
+        public void promiseReleased() {
+            gate.retrySoon();
+        }
+    }
+
+    private final class FailoverMembership implements Failover.Membership {
+        @Override
+        public NodeSet expectedMembers() {
+            return gathering.expectedMembers();
+        }
+
+        @Override
+        public void fail(NodeSet nodes, GatherReason reason) {
+            gathering.fail(nodes, reason);
+        }
+
+        @Override
+        public void sendLeave() {
+            gathering.sendLeave();
+        }
+    }
+
+    private final class CommitRetry implements CommitGate.Retry {
+        @Override
+        public void proposal() {
+            gathering.commitWhenAgreed();
+        }
+
+        @Override
+        public void commitToken(ByteBuffer token) {
+            commitment.received(token, 0);
+        }
     }
 }

@@ -9,7 +9,8 @@ import carousel.api.totem.RingState;
 import carousel.api.totem.Votes.Rule;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.RingStates;
+import carousel.totem.internal.RingTransitions;
+import carousel.totem.internal.lease.LeaseKeeper;
 import carousel.totem.internal.membership.GatherReason;
 import java.util.concurrent.TimeUnit;
 
@@ -18,6 +19,18 @@ import java.util.concurrent.TimeUnit;
  * the measurements and changes the membership. A healthy ring runs no timer.
  */
 public final class Failover {
+    /** The part of the membership protocol that failure detection reads and controls. */
+    public interface Membership {
+        /** Returns the candidates in GATHER, and otherwise the members of the current or forming ring. Read-only. */
+        NodeSet expectedMembers();
+
+        /** Marks nodes as failed without waiting for the token and consensus timeouts (protocol rule U-2). */
+        void fail(NodeSet nodes, GatherReason reason);
+
+        /** Announces that this node leaves the ring (protocol rule X-1). */
+        void sendLeave();
+    }
+
     private static final int VISITS_TO_SETTLE = 2;
 
     /** A node that leaves because of packet loss repeats its note, so that each member is likely to get it soon. */
@@ -32,7 +45,9 @@ public final class Failover {
     private static final long STAY_OUT_NANOS = 5_000_000_000L;
 
     private final RingContext context;
-    private final RingStates states;
+    private final RingTransitions states;
+    private final Membership membership;
+    private final LeaseKeeper leaseKeeper;
     private final Peers peers;
     private final DetectionMode mode;
     private final MergeRules mergeRules;
@@ -78,9 +93,11 @@ public final class Failover {
 
     private RingNote published = RingNote.NONE;
 
-    public Failover(RingContext context, RingStates states) {
+    public Failover(RingContext context, RingTransitions states, Membership membership, LeaseKeeper leaseKeeper) {
         this.context = context;
         this.states = states;
+        this.membership = membership;
+        this.leaseKeeper = leaseKeeper;
         stayOut = context.newTimer(this::scheduleCheck);
         peers = new Peers(context);
         faults = new FaultLog(context);
@@ -225,7 +242,7 @@ public final class Failover {
         longestPauseNanos = Math.max(longestPauseNanos, latenessNanos);
         quality.paused(latenessNanos);
         isTokenHeartbeat = mode.hasNoLegacyMember();
-        quality.update(isStalled(), isMessageStuck, states.gathering().expectedMembers());
+        quality.update(isStalled(), isMessageStuck, membership.expectedMembers());
         readReleases();
         updateQuarantine();
         updateMembership(nowNanos);
@@ -249,7 +266,7 @@ public final class Failover {
             int nodeId = context.configuredNodes.get(i);
             if (peers.note(nodeId).hasDiscardedPromises()) {
                 // The node can hold promises from the members of its new ring.
-                states.leaseKeeper().released(nodeId, peers.note(nodeId).ringSequence() - 1);
+                leaseKeeper.released(nodeId, peers.note(nodeId).ringSequence() - 1);
             }
         }
     }
@@ -273,7 +290,7 @@ public final class Failover {
     }
 
     private void updateMembership(long nowNanos) {
-        NodeSet candidates = states.gathering().expectedMembers();
+        NodeSet candidates = membership.expectedMembers();
         detector.trackNewcomers(candidates);
         if (isStalled()) {
             outages.update(candidates);
@@ -302,7 +319,7 @@ public final class Failover {
             failed = detector.failed(candidates);
         }
         if (!failed.isEmpty()) {
-            states.gathering().fail(failed, GatherReason.MEMBERS_UNRESPONSIVE);
+            membership.fail(failed, GatherReason.MEMBERS_UNRESPONSIVE);
         }
     }
 
@@ -311,7 +328,7 @@ public final class Failover {
         // gives up quorum, just as withdrawing would. It cannot finish if one of its members has withdrawn.
         boolean isAboutToInstall = states.is(RingState.RECOVERY)
                 && candidates.allMatch(id -> id == context.nodeId || (peers.isResponsive(id) && !detector.hasLeft(id)));
-        boolean hasLostLease = states.leaseKeeper().lease().hasEnded(context.loop.nanoTime());
+        boolean hasLostLease = leaseKeeper.lease().hasEnded(context.loop.nanoTime());
         // One long pause is no sign of overload, and it has already delayed the ping from which silence is measured.
         long overloadNanos = pausedNanos - Math.max(0, longestPauseNanos - timing().steadyNanos());
         return !isAboutToInstall
@@ -323,7 +340,7 @@ public final class Failover {
         hasLeftForItsPaths = true;
         quality.reset();
         abandonedRingSequence = context.ringId.sequence();
-        states.gathering().sendLeave();
+        membership.sendLeave();
         states.withdraw();
     }
 
@@ -332,16 +349,16 @@ public final class Failover {
     }
 
     private void publish() {
-        boolean isLeased = states.leaseKeeper().lease().isRequired();
+        boolean isLeased = leaseKeeper.lease().isRequired();
         RingNote note = new RingNote(
                 mode.isFast() && (isLeased || context.votes.rule() != Rule.MAJORITY),
                 hasMajority(),
                 quality.isBadNow(),
-                states.leaseKeeper().hasDiscarded(),
+                leaseKeeper.hasDiscarded(),
                 hasLeftForItsPaths,
                 context.installedRingId.sequence(),
                 peers.settings().evictionMillis(),
-                states.leaseKeeper().processId(),
+                leaseKeeper.processId(),
                 quarantine.releases(),
                 readmission.requests(),
                 null,
@@ -402,9 +419,9 @@ public final class Failover {
 
     /** Leaves the ring and releases its members, because this node was removed from the cluster (protocol rule G-8). */
     public void leaveAndStayOut() {
-        if (isEnabled() && states.gathering().expectedMembers().size() > 1) {
+        if (isEnabled() && membership.expectedMembers().size() > 1) {
             stayOut.start(STAY_OUT_NANOS);
-            states.gathering().sendLeave();
+            membership.sendLeave();
             states.withdraw();
         }
     }
@@ -486,6 +503,6 @@ public final class Failover {
                 faults.counts(),
                 context.statistics.tokenRetransmits,
                 context.departureLog.recent(context.loop.nanoTime()),
-                states.leaseKeeper().lease().times());
+                leaseKeeper.lease().times());
     }
 }

@@ -9,7 +9,7 @@ import carousel.api.totem.Lease;
 import carousel.api.totem.Votes.Rule;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.RingStates;
+import carousel.totem.internal.failover.DetectionMode;
 import carousel.totem.internal.failover.FailoverTiming;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -22,11 +22,25 @@ import java.util.concurrent.TimeUnit;
  * neither before its promise (O-2) nor after it (O-4).
  */
 public final class LeaseKeeper implements HeartbeatUser {
+    /** The member that keeps the lease. */
+    public interface Owner {
+        DetectionMode mode();
+
+        /** Returns the timeouts that apply to the token that this node has last forwarded. */
+        FailoverTiming timing();
+
+        /** Returns whether a node is a member or a candidate, and has not been marked as failed. */
+        boolean isCandidate(int nodeId);
+
+        /** Called when a node has released this one from a promise, which a commit may be waiting for. */
+        void promiseReleased();
+    }
+
     /** A node whose lease needs no renewal still checks this often whether its members have changed their software. */
     private static final int HEARTBEATS_PER_MODE_CHECK = 8;
 
     private final RingContext context;
-    private final RingStates states;
+    private final Owner owner;
     private final GivenPromises given;
     private final HeldPromises held;
 
@@ -51,9 +65,9 @@ public final class LeaseKeeper implements HeartbeatUser {
     /** Whether this node discarded all promises when it installed the current ring. */
     private boolean hasDiscarded;
 
-    public LeaseKeeper(RingContext context, RingStates states) {
+    public LeaseKeeper(RingContext context, Owner owner) {
         this.context = context;
-        this.states = states;
+        this.owner = owner;
         given = new GivenPromises(context);
         held = new HeldPromises(context);
         earlyRenewal = context.newTimer(this::renew);
@@ -118,7 +132,7 @@ public final class LeaseKeeper implements HeartbeatUser {
     /** Handles a peer's statement that it has discarded the promises of all rings up to this sequence. */
     public void released(int nodeId, long throughRing) {
         if (given.release(nodeId, throughRing)) {
-            states.gate().retrySoon();
+            owner.promiseReleased();
         }
     }
 
@@ -166,7 +180,7 @@ public final class LeaseKeeper implements HeartbeatUser {
     public void writePong(int hostId, ByteBuffer pong, int at) {
         // A peer's silence shortens the promise, so that a node which can send but not receive cannot prolong it.
         long longestNanos = timing().promiseNanos();
-        boolean isWelcome = context.running && states.gathering().isCandidate(hostId);
+        boolean isWelcome = context.running && owner.isCandidate(hostId);
         renewAfterPongs();
         given.write(hostId, isWelcome ? longestNanos - links().unansweredNanos(hostId) : 0, longestNanos, pong, at);
     }
@@ -230,7 +244,7 @@ public final class LeaseKeeper implements HeartbeatUser {
         long deviceMillis = context.votes.deviceWaitMillis();
         FailoverTiming timing = timing();
         // Older nodes form a ring of their own after the eviction time too, although their peers wait longer.
-        long pauseMillis = states.failover().mode().leavesWhenIsolated()
+        long pauseMillis = owner.mode().leavesWhenIsolated()
                 ? Math.min(toMillis(timing.evictionNanos()), tokenMillis)
                 : tokenMillis;
         long detectionMillis = publishedFast
@@ -256,7 +270,7 @@ public final class LeaseKeeper implements HeartbeatUser {
     }
 
     private boolean isEnabled() {
-        return isMajorityRule() && states.failover().mode().mayShortenTimeouts();
+        return isMajorityRule() && owner.mode().mayShortenTimeouts();
     }
 
     private boolean isWanted() {
@@ -264,7 +278,7 @@ public final class LeaseKeeper implements HeartbeatUser {
     }
 
     private boolean isFast() {
-        return states.failover().mode().allowsFastEviction(context.members);
+        return owner.mode().allowsFastEviction(context.members);
     }
 
     private boolean isMajorityRule() {
@@ -272,7 +286,7 @@ public final class LeaseKeeper implements HeartbeatUser {
     }
 
     private FailoverTiming timing() {
-        return states.failover().timing();
+        return owner.timing();
     }
 
     private Connectivity links() {

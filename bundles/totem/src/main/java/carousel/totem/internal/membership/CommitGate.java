@@ -5,7 +5,9 @@ import carousel.api.totem.RingState;
 import carousel.api.totem.Votes.Rule;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.RingStates;
+import carousel.totem.internal.RingTransitions;
+import carousel.totem.internal.failover.DetectionMode;
+import carousel.totem.internal.lease.LeaseKeeper;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
@@ -16,8 +18,20 @@ import org.jspecify.annotations.Nullable;
  * of removing a member ends in a commit, so this is the only check. The commit is retried when the wait is over.
  */
 public final class CommitGate {
+    /** Repeats the step that the gate has delayed. */
+    public interface Retry {
+        /** Proposes the ring, if this node is its representative and the candidates still agree. */
+        void proposal();
+
+        /** Processes the commit token of another representative again. */
+        void commitToken(ByteBuffer token);
+    }
+
     private final RingContext context;
-    private final RingStates states;
+    private final RingTransitions states;
+    private final DetectionMode mode;
+    private final LeaseKeeper leaseKeeper;
+    private final Retry retry;
     private final LoopTimer timer;
 
     /** The commit token that waits here, if another member is the representative. */
@@ -28,15 +42,18 @@ public final class CommitGate {
     /** Set if the owner has excluded a member since the last ring was installed. */
     private boolean hasExclusion;
 
-    public CommitGate(RingContext context, RingStates states) {
+    public CommitGate(RingContext context, RingTransitions states, DetectionMode mode, LeaseKeeper leaseKeeper, Retry retry) {
         this.context = context;
         this.states = states;
-        timer = context.newTimer(this::retry);
+        this.mode = mode;
+        this.leaseKeeper = leaseKeeper;
+        this.retry = retry;
+        timer = context.newTimer(this::waitEnded);
     }
 
     /** Returns whether this node may commit a ring of these members now. If not, schedules another attempt. */
     public boolean admits(NodeSet ring) {
-        long waitNanos = Math.max(states.leaseKeeper().waitNanos(ring), corosyncWaitNanos(ring));
+        long waitNanos = Math.max(leaseKeeper.waitNanos(ring), corosyncWaitNanos(ring));
         if (waitNanos <= 0) {
             return true;
         }
@@ -59,13 +76,13 @@ public final class CommitGate {
         boolean mayBeQuorate = context.votes.hasTieBreaker()
                 || (context.votes.rule() == Rule.MAJORITY && context.votes.isMajority(ring));
         if (!mayBeQuorate
-                || states.leaseKeeper().lease().isRequired()
-                || !(hasExclusion || states.failover().mode().hasOlderMember())) {
+                || leaseKeeper.lease().isRequired()
+                || !(hasExclusion || mode.hasOlderMember())) {
             return 0;
         }
         for (int i = 0; i < context.members.size(); i++) {
             int nodeId = context.members.get(i);
-            if (!ring.contains(nodeId) && !states.leaseKeeper().isReleased(nodeId)) {
+            if (!ring.contains(nodeId) && !leaseKeeper.isReleased(nodeId)) {
                 long millis = context.settings.tokenMillis() + context.settings.consensusMillis();
                 return tokenSeenNanos + TimeUnit.MILLISECONDS.toNanos(millis) - context.loop.nanoTime();
             }
@@ -106,16 +123,16 @@ public final class CommitGate {
         }
     }
 
-    private void retry() {
+    private void waitEnded() {
         ByteBuffer token = waitingToken;
         waitingToken = null;
         if (!states.is(RingState.GATHER)) {
             return;
         }
         if (token == null) {
-            states.gathering().commitWhenAgreed();
+            retry.proposal();
         } else {
-            states.commitment().received(token, 0);
+            retry.commitToken(token);
         }
     }
 }

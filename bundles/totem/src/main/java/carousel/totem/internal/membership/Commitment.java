@@ -4,7 +4,7 @@ import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.RingStates;
+import carousel.totem.internal.RingTransitions;
 import carousel.totem.internal.SequenceNumber;
 import carousel.totem.internal.message.MessageWindow;
 import carousel.totem.internal.wire.CommitToken;
@@ -21,10 +21,10 @@ public final class Commitment {
     private static final int RING_SEQUENCE_STEP = 4;
 
     private final RingContext context;
-    private final RingStates states;
+    private final RingTransitions states;
     private final Gathering gathering;
 
-    public Commitment(RingContext context, RingStates states, Gathering gathering) {
+    public Commitment(RingContext context, RingTransitions states, Gathering gathering) {
         this.context = context;
         this.states = states;
         this.gathering = gathering;

@@ -6,8 +6,10 @@ import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingState;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.RingStates;
+import carousel.totem.internal.RingTransitions;
 import carousel.totem.internal.Statistics;
+import carousel.totem.internal.failover.Failover;
+import carousel.totem.internal.lease.LeaseKeeper;
 import carousel.totem.internal.token.TokenTimers;
 import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.Join;
@@ -32,7 +34,10 @@ public final class Gathering {
     private static final int EXTRA_ROUNDS = 2;
 
     private final RingContext context;
-    private final RingStates states;
+    private final RingTransitions states;
+    private final Failover failover;
+    private final LeaseKeeper leaseKeeper;
+    private final CommitGate gate;
     private final TokenTimers tokenTimers;
     /** Candidates for the next ring, the failed ones included. */
     private final NodeSet proc = new NodeSet();
@@ -62,9 +67,12 @@ public final class Gathering {
 
     private int timeoutsSinceCommit;
 
-    public Gathering(RingContext context, RingStates states, TokenTimers tokenTimers) {
+    public Gathering(RingContext context, RingTransitions states, Failover failover, LeaseKeeper leaseKeeper, CommitGate gate, TokenTimers tokenTimers) {
         this.context = context;
         this.states = states;
+        this.failover = failover;
+        this.leaseKeeper = leaseKeeper;
+        this.gate = gate;
         this.tokenTimers = tokenTimers;
         random = new Random(context.settings.randomSeed());
         joinTimer = context.newTimer(this::joinTimerExpired);
@@ -74,9 +82,9 @@ public final class Gathering {
 
     /** Starts a gather round: sends a join message and waits for those of the other nodes (protocol rule G-1). */
     public void begin() {
-        states.gate().reset();
+        gate.reset();
         proc.add(context.nodeId);
-        proc.addAll(states.failover().mergeRules().neededFor(candidates()));
+        proc.addAll(failover.mergeRules().neededFor(candidates()));
         consensus.setTo(context.nodeId);
         sendJoin();
         context.start(joinTimer, joinMillis());
@@ -89,7 +97,7 @@ public final class Gathering {
         consensusTimer.cancel();
         delayedJoin.cancel();
         timeoutsSinceCommit = 0;
-        states.gate().reset();
+        gate.reset();
     }
 
     /**
@@ -126,7 +134,7 @@ public final class Gathering {
                     Priority.NOTICE,
                     "Forming new configuration: node {} is excluded.",
                     Integer.toUnsignedString(nodeId));
-            states.gate().memberExcluded();
+            gate.memberExcluded();
             proc.add(nodeId);
             failed.add(nodeId);
             states.gather(GatherReason.MEMBER_GONE);
@@ -162,7 +170,7 @@ public final class Gathering {
     public void foreignDatagramReceived(int sender, GatherReason whenOperational, GatherReason whenGather) {
         if (sender == 0
                 || sender == context.nodeId
-                || !(proc.contains(sender) || states.failover().admits(sender))) {
+                || !(proc.contains(sender) || failover.admits(sender))) {
             return;
         }
         if (states.is(RingState.OPERATIONAL)) {
@@ -208,11 +216,11 @@ public final class Gathering {
         theirRingSequence = ringSequence;
         context.recordRingSequence(ringSequence);
         if (isLeave) {
-            states.leaseKeeper().released(sender, ringSequence);
+            leaseKeeper.released(sender, ringSequence);
         }
         if (isOutdatedAccusation(sender, ringSequence)
                 || !isToBeProcessed(sender, ringSequence)
-                || !states.failover().admitsJoin(sender, proc.contains(sender), theirProc, theirFailed)) {
+                || !failover.admitsJoin(sender, proc.contains(sender), theirProc, theirFailed)) {
             return;
         }
         if (isLeave && context.members.contains(sender)) {
@@ -253,7 +261,7 @@ public final class Gathering {
     private boolean isOutdatedAccusation(int sender, long ringSequence) {
         boolean predatesRing = context.members.contains(sender)
                 && Long.compareUnsigned(ringSequence, context.installedRingId.sequence()) < 0;
-        return states.failover().isEnabled()
+        return failover.isEnabled()
                 && !theirFailed.isEmpty()
                 && (predatesRing || isOvertaken(sender, ringSequence));
     }
@@ -280,7 +288,7 @@ public final class Gathering {
      * installs a ring, so it will reject the commit token (protocol rule J-6).
      */
     private boolean namesFurtherFailure(long ringSequence) {
-        return states.failover().isEnabled()
+        return failover.isEnabled()
                 && Long.compareUnsigned(ringSequence, context.installedRingId.sequence()) >= 0
                 && theirProc.containsAll(proc)
                 && !failed.containsAll(theirFailed);
@@ -307,7 +315,7 @@ public final class Gathering {
     }
 
     /** Proposes the next ring if all candidates agree and this node is their representative. */
-    void commitWhenAgreed() {
+    public void commitWhenAgreed() {
         if (!isAgreed()) {
             return;
         }
@@ -335,12 +343,12 @@ public final class Gathering {
         }
         if (theirFailed.contains(context.nodeId)) {
             failed.add(sender);
-        } else if (context.members.contains(sender) && !states.failover().hasMovedOn(sender, theirRingSequence)) {
+        } else if (context.members.contains(sender) && !failover.hasMovedOn(sender, theirRingSequence)) {
             failed.addAll(theirFailed);
-        } else if (states.failover().mergeRules().dropsAccuser(candidates(), theirFailed)) {
+        } else if (failover.mergeRules().dropsAccuser(candidates(), theirFailed)) {
             failed.add(sender);
         } else {
-            failed.addAll(states.failover().mergeRules().failuresToAdopt(theirProc, theirFailed));
+            failed.addAll(failover.mergeRules().failuresToAdopt(theirProc, theirFailed));
         }
         if (!states.is(RingState.GATHER) || proc.size() + failed.size() > known) {
             states.gather(GatherReason.MERGE_DURING_JOIN);
@@ -384,7 +392,7 @@ public final class Gathering {
         boolean hasRoundsLeft = ++timeoutsSinceCommit <= EXTRA_ROUNDS;
         for (int i = 0; i < proc.size(); i++) {
             if (!consensus.contains(proc.get(i))
-                    && !(hasRoundsLeft && states.failover().isOnlyLate(proc.get(i)))) {
+                    && !(hasRoundsLeft && failover.isOnlyLate(proc.get(i)))) {
                 failed.add(proc.get(i));
             }
         }
@@ -437,7 +445,7 @@ public final class Gathering {
      * rule X-1).
      */
     public void sendLeave() {
-        states.leaseKeeper().giveUp();
+        leaseKeeper.giveUp();
         NodeSet self = new NodeSet();
         self.setTo(context.nodeId);
         NodeSet remaining = new NodeSet();
@@ -445,7 +453,7 @@ public final class Gathering {
         // Name the quarantined nodes that the others need for quorum (protocol rule Q-5).
         NodeSet survivors = new NodeSet();
         survivors.setToDifference(remaining, failed);
-        remaining.addAll(states.failover().mergeRules().neededFor(survivors));
+        remaining.addAll(failover.mergeRules().neededFor(survivors));
         NodeSet others = new NodeSet();
         others.setToDifference(failed, self);
         int length = Join.length(remaining.size(), others.size() + 1);

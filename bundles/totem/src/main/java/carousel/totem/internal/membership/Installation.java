@@ -4,7 +4,6 @@ import carousel.api.log.Priority;
 import carousel.api.totem.ConfigurationChange;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.RingStates;
 import carousel.totem.internal.message.Delivery;
 import carousel.totem.internal.message.Frame;
 import carousel.totem.internal.message.FrameSize;
@@ -13,7 +12,7 @@ import carousel.totem.internal.wire.Mcast;
 import java.util.List;
 
 /**
- * The steps that replace the old ring with the new one after recovery. {@link RingStates#install} calls them in the
+ * The steps that replace the old ring with the new one after recovery. {@code RingStates.install} calls them in the
  * required order (totem-protocol, section 10).
  */
 public final class Installation {

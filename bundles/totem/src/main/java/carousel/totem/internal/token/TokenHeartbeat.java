@@ -4,7 +4,7 @@ import carousel.api.log.Priority;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.RingStates;
+import carousel.totem.internal.RingTransitions;
 
 /**
  * Detects token loss before the token timeout expires. Disabled by default. Every token, even a duplicate, counts as a
@@ -15,7 +15,7 @@ public final class TokenHeartbeat {
     private final RingContext context;
     private final LoopTimer timer;
 
-    TokenHeartbeat(RingContext context, RingStates states) {
+    TokenHeartbeat(RingContext context, RingTransitions states) {
         this.context = context;
         timer = context.newTimer(
                 () -> { // B-3: expiry is handled like a token loss

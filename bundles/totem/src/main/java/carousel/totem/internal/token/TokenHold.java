@@ -4,7 +4,7 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingState;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.RingStates;
+import carousel.totem.internal.RingTransitions;
 import carousel.totem.internal.wire.HoldCancel;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,7 +19,7 @@ import java.nio.ByteOrder;
  */
 final class TokenHold {
     private final RingContext context;
-    private final RingStates states;
+    private final RingTransitions states;
     private final TokenTimers timers;
     private final LoopTimer ownRequest;
     private final HoldDelay delay = new HoldDelay();
@@ -36,7 +36,7 @@ final class TokenHold {
     private long idleVisits;
 
     /** Creates an instance. {@code release} forwards the held token when this node itself needs to send. */
-    TokenHold(RingContext context, RingStates states, TokenTimers timers, Runnable release) {
+    TokenHold(RingContext context, RingTransitions states, TokenTimers timers, Runnable release) {
         this.context = context;
         this.states = states;
         this.timers = timers;

@@ -4,8 +4,10 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingState;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.RingStates;
+import carousel.totem.internal.RingTransitions;
 import carousel.totem.internal.SequenceNumber;
+import carousel.totem.internal.failover.Failover;
+import carousel.totem.internal.membership.CommitGate;
 import carousel.totem.internal.membership.Recovery;
 import carousel.totem.internal.message.Delivery;
 import carousel.totem.internal.message.Frame;
@@ -37,7 +39,9 @@ public final class TokenPassing {
     public static final long MAX_WINDOW_BYTES = 24L << 20;
 
     private final RingContext context;
-    private final RingStates states;
+    private final RingTransitions states;
+    private final Failover failover;
+    private final CommitGate gate;
     private final Recovery recovery;
     private final Delivery delivery;
     private final SendQueues sendQueues;
@@ -68,13 +72,17 @@ public final class TokenPassing {
 
     public TokenPassing(
             RingContext context,
-            RingStates states,
+            RingTransitions states,
+            Failover failover,
+            CommitGate gate,
             Recovery recovery,
             Delivery delivery,
             SendQueues sendQueues,
             Runnable visitEnded) {
         this.context = context;
         this.states = states;
+        this.failover = failover;
+        this.gate = gate;
         this.recovery = recovery;
         this.delivery = delivery;
         this.sendQueues = sendQueues;
@@ -83,7 +91,7 @@ public final class TokenPassing {
         delayTimer = context.newTimer(this::sendToken);
         flowControl = new FlowControl(context);
         retransmitList = new RetransmitList(context);
-        timers = new TokenTimers(context, states, this::tokenRetransmitted);
+        timers = new TokenTimers(context, states, failover, this::tokenRetransmitted);
         heartbeat = new TokenHeartbeat(context, states);
         hold = new TokenHold(context, states, timers, this::holdCancelReceived);
         parking = new TokenParking(context);
@@ -181,18 +189,18 @@ public final class TokenPassing {
         parking.tokenReceived(received, at, receivedLength, nowNanos);
         int allowed = flowControl.allowed(token, waiting);
         int retransmitted = retransmitList.serve(token, window, allowed); // retransmit (protocol rule T-8)
-        boolean isUrgent = context.isChangingRing() && states.failover().isTokenHeartbeat();
+        boolean isUrgent = context.isChangingRing() && failover.isTokenHeartbeat();
         retransmitList.request(token, window, isUrgent); // the messages that this node lacks (protocol rule T-9)
         int sent = send(token, window, allowed - retransmitted);
         flowControl.account(token, waiting, sent + retransmitted);
         updateAru(token, window);
         boolean isAruUnchanged = OrfToken.aru(token, 0) == previousAru && OrfToken.aruAddr(token, 0) != 0;
         aruCount = isAruUnchanged ? aruCount + 1 : 0;
-        states.gate().visited(nowNanos);
-        states.failover().visited(aruCount, nowNanos);
+        gate.visited(nowNanos);
+        failover.visited(aruCount, nowNanos);
         if (hasFailedToReceive(token)) { // this node must leave the ring (protocol rule T-12)
             RingContext.LOG.error("FAILED TO RECEIVE");
-            states.gathering().reportFailedToReceive();
+            states.failedToReceive();
             return;
         }
         boolean isRepairing = retransmitted > 0 || OrfToken.rtrEntries(token, 0) > 0;

@@ -6,7 +6,8 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingState;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.RingStates;
+import carousel.totem.internal.RingTransitions;
+import carousel.totem.internal.failover.Failover;
 import carousel.totem.internal.wire.MergeDetect;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -17,7 +18,8 @@ public final class TokenTimers {
     private static final int PERCENT = 100;
 
     private final RingContext context;
-    private final RingStates states;
+    private final RingTransitions states;
+    private final Failover failover;
     private final LoopTimer token;
     private final TokenRetransmission retransmission;
     private final LoopTimer warning;
@@ -28,11 +30,12 @@ public final class TokenTimers {
     private long tokenSeenNanos;
 
     /** Creates the timers. {@code retransmitted} runs after each adaptive retransmission of the token. */
-    TokenTimers(RingContext context, RingStates states, Runnable retransmitted) {
+    TokenTimers(RingContext context, RingTransitions states, Failover failover, Runnable retransmitted) {
         this.context = context;
         this.states = states;
+        this.failover = failover;
         token = context.newTimer(states::tokenLost);
-        retransmission = new TokenRetransmission(context, states.failover(), retransmitted);
+        retransmission = new TokenRetransmission(context, failover, retransmitted);
         warning = context.newTimer(this::warn);
         hold = context.newTimer(this::releaseToken);
         merge = context.newTimer(this::detectMerge);
@@ -45,7 +48,7 @@ public final class TokenTimers {
     public void tokenSent(boolean isHeld) {
         startLossTimers();
         retransmission.tokenSent(tokenSeenNanos, isHeld);
-        states.failover().tokenSent();
+        failover.tokenSent();
     }
 
     /** Restarts the loss, retransmit and warning timers after a commit token was sent. */
@@ -87,7 +90,7 @@ public final class TokenTimers {
 
     /** Returns how long a member may hold or park the token before the others would consider it late. */
     long holdNanos() {
-        return states.failover().holdNanos(retransmission.rotationNanos());
+        return failover.holdNanos(retransmission.rotationNanos());
     }
 
     void stopHold() {
@@ -118,7 +121,7 @@ public final class TokenTimers {
     /** Sends the token that this node holds, or a duplicate if it has already been sent. */
     void releaseToken() {
         if (!context.lastToken.location().isSent()) {
-            states.failover().tokenSent();
+            failover.tokenSent();
         }
         context.lastToken.send();
     }
@@ -142,7 +145,7 @@ public final class TokenTimers {
     private void detectMerge() {
         if (states.is(RingState.OPERATIONAL)
                 && context.isRepresentative()
-                && !states.failover().isStayingOut()) {
+                && !failover.isStayingOut()) {
             MergeDetect.put(mergeDetect, 0, context.nodeId, context.ringId);
             context.statistics.count(RingCounter.MEMB_MERGE_DETECT_TX);
             context.network.broadcast(mergeDetect, false);

@@ -45,7 +45,7 @@ final class FailoverMistakes {
             "the consensus timeout is shortened although a daemon is a member",
             "Gathering",
             "consensusTimer, context.settings.consensusMillis()",
-            "consensusTimer, context.settings.consensusMillis() / (states.failover().isEnabled() ? 4 : 1)");
+            "consensusTimer, context.settings.consensusMillis() / (failover.isEnabled() ? 4 : 1)");
 
     static final Mutation SELF_QUARANTINE = Mutation.of(
                     "a node that has lost its majority stays alone for the quarantine time",
@@ -66,7 +66,7 @@ final class FailoverMistakes {
     static final Mutation NO_FAST_EVICTION = Mutation.of(
             "unresponsive members are evicted only by Corosync's timeouts",
             "Failover",
-            "states.gathering().fail(failed, GatherReason.MEMBERS_UNRESPONSIVE);",
+            "membership.fail(failed, GatherReason.MEMBERS_UNRESPONSIVE);",
             "");
 
     private FailoverMistakes() {}
