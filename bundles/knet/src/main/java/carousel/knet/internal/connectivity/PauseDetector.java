@@ -1,6 +1,6 @@
 package carousel.knet.internal.connectivity;
 
-import carousel.knet.internal.link.Heartbeat;
+import carousel.api.knet.HeartbeatUser;
 import carousel.knet.internal.link.Host;
 import carousel.knet.internal.link.HostTable;
 
@@ -41,7 +41,7 @@ final class PauseDetector {
             checkedNanos = now;
             return;
         }
-        if (now - heartbeatNanos > Heartbeat.TICK_NANOS + MIN_LATENESS_NANOS) {
+        if (now - heartbeatNanos > HeartbeatUser.HEARTBEAT_NANOS + MIN_LATENESS_NANOS) {
             if (!wasLate || lastLateNanos - heartbeatNanos <= 0) {
                 backlogStartNanos = checkedNanos;
             }
@@ -49,9 +49,9 @@ final class PauseDetector {
             lastLateNanos = now;
         }
         long gapNanos = now - checkedNanos;
-        if (gapNanos > Heartbeat.TICK_NANOS + MIN_PAUSE_NANOS) {
+        if (gapNanos > HeartbeatUser.HEARTBEAT_NANOS + MIN_PAUSE_NANOS) {
             count++;
-            lastPauseNanos = gapNanos - Heartbeat.TICK_NANOS;
+            lastPauseNanos = gapNanos - HeartbeatUser.HEARTBEAT_NANOS;
             lastEndNanos = now;
             for (Host host : hosts.all()) {
                 host.silence.paused(now, gapNanos); // Use the whole gap, as the pause may have lasted that long.

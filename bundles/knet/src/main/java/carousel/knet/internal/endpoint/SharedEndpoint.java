@@ -12,6 +12,7 @@ import carousel.api.transport.TransportSettings;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.data.Receiver;
 import carousel.knet.internal.link.Link;
+import carousel.knet.internal.link.LinkEndpoint;
 import carousel.knet.internal.link.LinkStates;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * missing, and are reopened when it returns. An endpoint with a link-local address is also reopened when its interface
  * is recreated, because the socket is bound to the interface index.
  */
-public final class SharedEndpoint implements TransportListener {
+final class SharedEndpoint implements LinkEndpoint, TransportListener {
     private static final long POLL_INTERVAL_NANOS = 1_000_000_000L;
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
@@ -84,10 +85,12 @@ public final class SharedEndpoint implements TransportListener {
         connect(link);
     }
 
+    @Override
     public boolean isOpen() {
         return endpoint != null;
     }
 
+    @Override
     public String problem() {
         return problem;
     }
@@ -113,12 +116,12 @@ public final class SharedEndpoint implements TransportListener {
         return links.stream().anyMatch(link -> link.number == number);
     }
 
-    /** Updates the interface name in the local address. */
+    @Override
     public void rename(InetSocketAddress renamed) {
         local = renamed;
     }
 
-    /** Reconnects a link after its peer's address has changed. The link is not reported as down meanwhile. */
+    @Override
     public void reconnect(Link link) {
         closeTransportLink(link);
         connect(link);

@@ -12,7 +12,7 @@ import carousel.knet.internal.connectivity.ConnectivityMonitor;
  */
 public final class Heartbeat {
     /** The heartbeat period, as in libknet. Ping intervals are rounded up to a multiple of it. */
-    public static final long TICK_NANOS = HeartbeatUser.HEARTBEAT_NANOS;
+    private static final long TICK_NANOS = HeartbeatUser.HEARTBEAT_NANOS;
 
     private static final int TICKS_PER_ADJUSTMENT = 5;
 

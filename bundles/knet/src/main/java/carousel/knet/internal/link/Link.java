@@ -6,7 +6,6 @@ import carousel.api.knet.LinkStatus;
 import carousel.api.knet.PathState;
 import carousel.api.transport.TransportLink;
 import carousel.knet.internal.crypto.CryptoOverhead;
-import carousel.knet.internal.endpoint.SharedEndpoint;
 import carousel.knet.internal.wire.Header;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -51,7 +50,7 @@ public final class Link {
     private @Nullable InetSocketAddress remote;
 
     private boolean isSwitchedOn;
-    private @Nullable SharedEndpoint endpoint;
+    private @Nullable LinkEndpoint endpoint;
     private @Nullable TransportLink transportLink;
     private int transportOverheadBytes = ASSUMED_TRANSPORT_OVERHEAD_BYTES;
 
@@ -111,7 +110,7 @@ public final class Link {
     }
 
     /** Sets the local endpoint that carries the link, or will carry it once a transport is available. */
-    public void setEndpoint(@Nullable SharedEndpoint newEndpoint) {
+    public void setEndpoint(@Nullable LinkEndpoint newEndpoint) {
         endpoint = newEndpoint;
     }
 
@@ -119,7 +118,7 @@ public final class Link {
      * Points a dynamic link at the source of a received packet. A change of only the port is ignored (knet-wire 4.5).
      */
     public void updatePeerAddress(InetSocketAddress source) {
-        SharedEndpoint currentEndpoint = endpoint;
+        LinkEndpoint currentEndpoint = endpoint;
         if (settings.isDynamic() && currentEndpoint != null && !isFrom(source.getAddress())) {
             remote = source;
             currentEndpoint.reconnect(this);
@@ -130,7 +129,7 @@ public final class Link {
 
     /** Clears a dynamic link's peer address, so that the link waits for the peer's next packet. */
     void clearPeerAddress() {
-        SharedEndpoint currentEndpoint = endpoint;
+        LinkEndpoint currentEndpoint = endpoint;
         if (settings.isDynamic() && currentEndpoint != null) {
             remote = null;
             currentEndpoint.reconnect(this);
@@ -320,7 +319,7 @@ public final class Link {
 
     /** Returns whether the link is switched on and has a transport. A dynamic link need not know its peer yet. */
     private boolean hasOpenEndpoint() {
-        SharedEndpoint currentEndpoint = endpoint;
+        LinkEndpoint currentEndpoint = endpoint;
         return isSwitchedOn && currentEndpoint != null && currentEndpoint.isOpen();
     }
 

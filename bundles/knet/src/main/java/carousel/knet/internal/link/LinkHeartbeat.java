@@ -1,11 +1,11 @@
 package carousel.knet.internal.link;
 
+import carousel.api.knet.HeartbeatUser;
 import carousel.api.knet.LinkSettings;
-import carousel.knet.internal.data.Receiver;
 
 /**
  * The heartbeat state of one link: when the next ping is due, the latency, and the timeout after which the link is down
- * (knet-wire 4.2, 4.3). {@link Heartbeat} and {@link Receiver} use it.
+ * (knet-wire 4.2, 4.3). {@link Heartbeat} and {@code Receiver} use it.
  */
 public final class LinkHeartbeat {
     /** The initial timeout multiplier of a link that comes up. It decreases by one each second, down to 1. */
@@ -123,7 +123,7 @@ public final class LinkHeartbeat {
 
     /** Returns the real time between regular pings, which is at most one tick longer than the interval. */
     long pingPeriodNanos() {
-        return pingIntervalNanos + Heartbeat.TICK_NANOS;
+        return pingIntervalNanos + HeartbeatUser.HEARTBEAT_NANOS;
     }
 
     /** Lowers the timeout multiplier and recalculates the timeout. Called once per second. */
