@@ -12,10 +12,10 @@ import carousel.api.knet.KnetSettings;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;
 import carousel.knet.internal.wire.Header;
-import carousel.knet.internal.wire.KnetPacket;
 import carousel.knet.internal.wire.PacketCheck;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +56,7 @@ class CryptoPipelineTest {
             assertFalse(
                     Header.validate(packet, 0, sent.bytes().length) == PacketCheck.ACCEPTED
                             && Header.node(packet, 0) <= nodes.size(),
-                    KnetPacket.describe(packet, 0, sent.bytes().length));
+                    () -> "unencrypted packet " + HexFormat.of().formatHex(sent.bytes()));
         }
         assertFalse(network.sent.isEmpty());
     }

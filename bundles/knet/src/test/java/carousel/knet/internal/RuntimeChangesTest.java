@@ -14,12 +14,12 @@ import carousel.api.transport.TransportProvider;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;
 import carousel.knet.internal.wire.Header;
-import carousel.knet.internal.wire.KnetPacket;
 import carousel.knet.internal.wire.PacketCheck;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -204,7 +204,7 @@ class RuntimeChangesTest {
             assertFalse(
                     Header.validate(packet, 0, packetSent.bytes().length) == PacketCheck.ACCEPTED
                             && Header.node(packet, 0) <= Knet.MAX_LINKS,
-                    KnetPacket.describe(packet, 0, packetSent.bytes().length));
+                    () -> "unencrypted packet " + HexFormat.of().formatHex(packetSent.bytes()));
         }
     }
 }

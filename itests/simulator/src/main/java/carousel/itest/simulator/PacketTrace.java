@@ -2,7 +2,6 @@ package carousel.itest.simulator;
 
 import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.Header;
-import carousel.knet.internal.wire.KnetPacket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -22,7 +21,7 @@ final class PacketTrace {
             Trace.DatagramOutcome fate) {
         ByteBuffer buffer = ByteBuffer.wrap(packet);
         if (Header.type(buffer, 0) != Header.TYPE_DATA || Data.isFragment(buffer, 0) || Data.channel(buffer, 0) != 0) {
-            trace.linkPacket(from, to, link, KnetPacket.describe(buffer, 0, packet.length), fate);
+            trace.linkPacket(from, to, link, PacketDescriptions.describe(buffer, 0, packet.length), fate);
             return;
         }
         // A trace recognises the copies of a broadcast by their common array.

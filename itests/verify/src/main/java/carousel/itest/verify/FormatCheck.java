@@ -3,12 +3,14 @@ package carousel.itest.verify;
 import carousel.itest.doubles.VirtualNetwork;
 import carousel.itest.verify.network.Providers;
 import carousel.knet.internal.crypto.CryptoOverhead;
+import carousel.knet.internal.wire.Closing;
 import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.Header;
-import carousel.knet.internal.wire.KnetPacket;
 import carousel.knet.internal.wire.MtuProbe;
 import carousel.knet.internal.wire.PacketCheck;
 import carousel.knet.internal.wire.Ping;
+import carousel.knet.internal.wire.Relay;
+import carousel.knet.internal.wire.Report;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -168,7 +170,7 @@ final class FormatCheck {
     }
 
     private void checkHeader(Packet packet, ByteBuffer header) {
-        PacketCheck verdict = KnetPacket.validate(header, 0, packet.plain().length);
+        PacketCheck verdict = validate(header, packet.plain().length);
         if (verdict != PacketCheck.ACCEPTED && !recording.isScripted()) {
             throw new Mismatch(packet.number(), "it is rejected as malformed: " + verdict.description());
         }
@@ -176,6 +178,24 @@ final class FormatCheck {
         check(packet, "node", Header.node(header, 0));
         check(packet, "byte4", packet.plain()[Header.PAD1_OFFSET] & 0xff);
         check(packet, "byte5", packet.plain()[Header.PAD2_OFFSET] & 0xff);
+    }
+
+    /** Validates the common header and then the fields of the packet's type. */
+    private static PacketCheck validate(ByteBuffer packet, int length) {
+        PacketCheck check = Header.validate(packet, 0, length);
+        if (check != PacketCheck.ACCEPTED) {
+            return check;
+        }
+        return switch (Header.type(packet, 0)) {
+            case Header.TYPE_DATA -> Data.validate(packet, 0, length);
+            case Header.TYPE_PING -> Ping.validate(length);
+            case Header.TYPE_PONG -> Ping.validatePong(length);
+            case Header.TYPE_PMTUD, Header.TYPE_PMTUD_REPLY -> MtuProbe.validate(length);
+            case Header.TYPE_RELAY -> Relay.validate(packet, 0, length);
+            case Header.TYPE_REPORT -> Report.validate(packet, 0, length);
+            case Header.TYPE_CLOSING -> length == Closing.LENGTH ? PacketCheck.ACCEPTED : PacketCheck.BAD_TYPE;
+            default -> PacketCheck.BAD_TYPE;
+        };
     }
 
     private void checkData(Packet packet) {

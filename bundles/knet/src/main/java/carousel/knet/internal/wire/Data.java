@@ -109,11 +109,4 @@ public final class Data {
     public static int channel(ByteBuffer buffer, int at) {
         return buffer.get(at + CHANNEL_OFFSET);
     }
-
-    static String describe(ByteBuffer buffer, int at, int length) {
-        return "data from " + Header.node(buffer, at) + " seq " + sequence(buffer, at) + " compress "
-                + compressModel(buffer, at) + (isBroadcast(buffer, at) ? " to all" : " to one") + " fragment "
-                + fragmentNumber(buffer, at) + "/" + fragmentCount(buffer, at) + " channel " + channel(buffer, at)
-                + " payload " + (length - HEADER_BYTES);
-    }
 }

@@ -37,10 +37,4 @@ public final class MtuProbe {
     public static int onWireBytes(ByteBuffer buffer, int at) {
         return Short.reverseBytes(buffer.getShort(at + SIZE_OFFSET)) & 0xffff;
     }
-
-    static String describe(ByteBuffer buffer, int at, int length) {
-        return (Header.type(buffer, at) == Header.TYPE_PMTUD ? "path MTU probe from " : "path MTU reply from ")
-                + Header.node(buffer, at) + " link " + Header.linkNumber(buffer, at) + " size "
-                + onWireBytes(buffer, at) + " length " + length;
-    }
 }

@@ -154,10 +154,4 @@ public final class Ping {
     public static boolean isTimed(ByteBuffer buffer, int at) {
         return Header.unsignedByte(buffer, at + TIMED_OFFSET) != 0;
     }
-
-    static String describe(ByteBuffer buffer, int at) {
-        return (Header.type(buffer, at) == Header.TYPE_PING ? "ping from " : "pong from ") + Header.node(buffer, at)
-                + " link " + Header.linkNumber(buffer, at) + " time " + seconds(buffer, at) + "s" + nanos(buffer, at)
-                + "ns seq " + sequence(buffer, at) + (isTimed(buffer, at) ? " timed" : " untimed");
-    }
 }
