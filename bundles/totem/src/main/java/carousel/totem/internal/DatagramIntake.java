@@ -5,8 +5,8 @@ import carousel.api.totem.RingState;
 import carousel.totem.internal.membership.Commitment;
 import carousel.totem.internal.membership.GatherReason;
 import carousel.totem.internal.membership.Gathering;
-import carousel.totem.internal.message.Delivery;
-import carousel.totem.internal.message.Frame;
+import carousel.totem.internal.message.OrderedDelivery;
+import carousel.totem.internal.message.DatagramFrame;
 import carousel.totem.internal.message.FrameSize;
 import carousel.totem.internal.message.MessageWindow;
 import carousel.totem.internal.token.TokenPassing;
@@ -48,7 +48,7 @@ final class DatagramIntake {
 
     private final RingContext context;
     private final RingStates states;
-    private final Delivery delivery;
+    private final OrderedDelivery delivery;
     private final TokenPassing tokenPassing;
     private final Gathering gathering;
     private final Commitment commitment;
@@ -196,7 +196,7 @@ final class DatagramIntake {
         if (!window.isInWindow(seq) || window.contains(seq)) {
             return;
         }
-        Frame frame = context.pool.take(FrameSize.forDatagram(length));
+        DatagramFrame frame = context.pool.take(FrameSize.forDatagram(length));
         frame.start = 0;
         frame.length = length;
         frame.bytes.put(0, datagram, at, length);

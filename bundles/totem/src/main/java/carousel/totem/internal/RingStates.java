@@ -12,9 +12,9 @@ import carousel.totem.internal.membership.CommitGate;
 import carousel.totem.internal.membership.Commitment;
 import carousel.totem.internal.membership.GatherReason;
 import carousel.totem.internal.membership.Gathering;
-import carousel.totem.internal.membership.Installation;
-import carousel.totem.internal.membership.Recovery;
-import carousel.totem.internal.message.Delivery;
+import carousel.totem.internal.membership.RingInstallation;
+import carousel.totem.internal.membership.RingRecovery;
+import carousel.totem.internal.message.OrderedDelivery;
 import carousel.totem.internal.message.SendQueues;
 import carousel.totem.internal.token.LastToken;
 import carousel.totem.internal.token.TokenPassing;
@@ -49,9 +49,9 @@ final class RingStates implements RingTransitions {
     private final Failover failover;
     private final LeaseKeeper leaseKeeper;
     private final CommitGate gate;
-    private final Delivery delivery;
-    private final Recovery recovery;
-    private final Installation installation;
+    private final OrderedDelivery delivery;
+    private final RingRecovery recovery;
+    private final RingInstallation installation;
     private final TokenPassing tokenPassing;
     private final Gathering gathering;
     private final Commitment commitment;
@@ -67,9 +67,9 @@ final class RingStates implements RingTransitions {
         leaseKeeper = new LeaseKeeper(context, new LeaseOwner());
         failover = new Failover(context, this, new FailoverMembership(), leaseKeeper);
         gate = new CommitGate(context, this, failover.mode(), leaseKeeper, new CommitRetry());
-        delivery = new Delivery(context);
-        recovery = new Recovery(context);
-        installation = new Installation(context, delivery);
+        delivery = new OrderedDelivery(context);
+        recovery = new RingRecovery(context);
+        installation = new RingInstallation(context, delivery);
         tokenPassing = new TokenPassing(context, this, failover, gate, recovery, delivery, sendQueues, visitEnded);
         gathering = new Gathering(context, this, failover, leaseKeeper, gate, tokenPassing.timers());
         commitment = new Commitment(context, this, gathering);
@@ -80,7 +80,7 @@ final class RingStates implements RingTransitions {
         return current;
     }
 
-    Delivery delivery() {
+    OrderedDelivery delivery() {
         return delivery;
     }
 

@@ -3,7 +3,7 @@ package carousel.totem.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.totem.internal.token.FlowControl;
+import carousel.totem.internal.token.TokenFlowControl;
 import carousel.totem.internal.wire.OrfToken;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -13,7 +13,7 @@ class FlowControlArithmeticTest {
     @Test
     void scenario44_negativeFccOrBacklogDoesNotStall() {
         ByteBuffer token = ByteBuffer.allocate(OrfToken.MAX_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
-        FlowControl flowControl = new FlowControl(new RecordingMember().context());
+        TokenFlowControl flowControl = new TokenFlowControl(new RecordingMember().context());
         for (int fcc : new int[] {-5, Integer.MIN_VALUE, 51, 1000}) {
             OrfToken.fcc(token, 0, fcc);
             OrfToken.backlog(token, 0, -3);
@@ -29,7 +29,7 @@ class FlowControlArithmeticTest {
     @Test
     void flowControlSharesTheWindowByBacklog() {
         ByteBuffer token = ByteBuffer.allocate(OrfToken.MAX_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
-        FlowControl flowControl = new FlowControl(new RecordingMember().context());
+        TokenFlowControl flowControl = new TokenFlowControl(new RecordingMember().context());
         assertEquals(17, flowControl.allowed(token, 10)); // F-1: nothing waited at the last visit
         flowControl.account(token, 10, 10);
         assertEquals(10, OrfToken.fcc(token, 0));

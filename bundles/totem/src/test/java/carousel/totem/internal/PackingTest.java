@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
-import carousel.totem.internal.message.Frame;
+import carousel.totem.internal.message.DatagramFrame;
 import carousel.totem.internal.message.FramePool;
 import carousel.totem.internal.message.FrameSize;
 import carousel.totem.internal.message.MessagePacker;
@@ -51,17 +51,17 @@ class PackingTest {
         assertEquals(0, message.position());
     }
 
-    private static List<Frame> drain(MessagePacker packer) {
+    private static List<DatagramFrame> drain(MessagePacker packer) {
         packer.flush();
-        List<Frame> frames = new ArrayList<>();
-        for (Frame frame = packer.poll(); frame != null; frame = packer.poll()) {
+        List<DatagramFrame> frames = new ArrayList<>();
+        for (DatagramFrame frame = packer.poll(); frame != null; frame = packer.poll()) {
             Mcast.put(frame.bytes, frame.start, (byte) 2, 1, frames.size() + 1, 0, RingId.NONE);
             frames.add(frame);
         }
         return frames;
     }
 
-    private static String shape(Frame frame) {
+    private static String shape(DatagramFrame frame) {
         return PackedMessages.describe(frame.bytes, frame.start + Mcast.LENGTH) + " = " + frame.length;
     }
 
@@ -74,7 +74,7 @@ class PackingTest {
     void scenario47_exactFitIsOnePart(int mtu, int bytes, String shape) {
         MessagePacker packer = new MessagePacker(pool, mtu);
         add(packer, bytes, 1);
-        List<Frame> frames = drain(packer);
+        List<DatagramFrame> frames = drain(packer);
         assertEquals(1, frames.size());
         assertEquals(shape, shape(frames.get(0)));
     }
@@ -84,7 +84,7 @@ class PackingTest {
         MessagePacker packer = new MessagePacker(pool, KNET_MTU);
         add(packer, 65_432, 1);
         add(packer, 10, 2);
-        List<Frame> frames = drain(packer);
+        List<DatagramFrame> frames = drain(packer);
         assertEquals("packet fragmented 1 continuation 0 parts 65436 = 65491", shape(frames.get(0)));
         assertEquals("packet fragmented 0 continuation 1 parts 1 15 = 73", shape(frames.get(1)));
     }
@@ -133,10 +133,10 @@ class PackingTest {
     void scenario48_fragmentNumbersSkipZero() {
         MessagePacker packer = new MessagePacker(pool, UDP_MTU);
         add(packer, 300 * 1400 - GROUP_BYTES, 1);
-        List<Frame> frames = drain(packer);
+        List<DatagramFrame> frames = drain(packer);
         assertEquals(300, frames.size());
         for (int i = 0; i < 299; i++) {
-            Frame frame = frames.get(i);
+            DatagramFrame frame = frames.get(i);
             assertEquals(i % 255 + 1, PackedMessages.fragmented(frame.bytes, frame.start + Mcast.LENGTH));
         }
         assertEquals("packet fragmented 0 continuation 44 parts 1400 = 1455", shape(frames.get(299)));
@@ -150,7 +150,7 @@ class PackingTest {
         for (int i = 0; i < 200; i++) {
             add(packer, 1, i);
         }
-        List<Frame> frames = drain(packer);
+        List<DatagramFrame> frames = drain(packer);
         assertEquals(1, frames.size());
         assertEquals(Mcast.LENGTH + PackedMessages.headerLength(200) + 200 * 6, frames.get(0).length);
         assertEquals(FrameSize.MEDIUM, frames.get(0).size);
@@ -176,7 +176,7 @@ class PackingTest {
     void scenario52_discardsUntilNextMessageAfterMissingPacket() {
         MessagePacker packer = new MessagePacker(pool, UDP_MTU);
         add(packer, 5000, 1);
-        List<Frame> frames = drain(packer);
+        List<DatagramFrame> frames = drain(packer);
         assertEquals(4, frames.size());
         unpacker.unpack(frames.get(0));
         unpacker.unpack(frames.get(2)); // the second is missing
@@ -203,13 +203,13 @@ class PackingTest {
         MessagePacker packer = new MessagePacker(pool, UDP_MTU);
         add(packer, 3000, 1);
         add(packer, 10, 2);
-        Frame sent = Objects.requireNonNull(packer.poll());
+        DatagramFrame sent = Objects.requireNonNull(packer.poll());
         Mcast.put(sent.bytes, sent.start, (byte) 2, 1, 0, 0, RingId.NONE);
         add(packer, 2000, 3);
         packer.isolatePartlySentMessage();
         packer.isolatePartlySentMessage(); // a second call has no effect
         add(packer, 20, 4);
-        List<Frame> frames = drain(packer);
+        List<DatagramFrame> frames = drain(packer);
         frames.forEach(unpacker::unpack);
         List<ByteBuffer> later = List.of(message(10, 2), message(2000, 3), message(20, 4));
         assertEquals(later, member.takeDelivered());
@@ -235,7 +235,7 @@ class PackingTest {
         add(packer, 10, 4);
         packer.setSender(0);
         add(packer, 10, 5);
-        List<Frame> frames = drain(packer);
+        List<DatagramFrame> frames = drain(packer);
         assertEquals(
                 List.of(0, 1001, 1001, 1002, 0),
                 frames.stream().map(frame -> frame.foreignSender).toList());
@@ -258,7 +258,7 @@ class PackingTest {
         drain(packer).forEach(unpacker::unpack);
         assertEquals(6, member.context().dropLog.count(ValidationResult.FOREIGN_GROUP));
         add(packer, 10, 1);
-        Frame frame = drain(packer).get(0);
+        DatagramFrame frame = drain(packer).get(0);
         frame.length--;
         unpacker.unpack(frame);
         assertEquals(1, member.context().dropLog.count(ValidationResult.BAD_PACKET));

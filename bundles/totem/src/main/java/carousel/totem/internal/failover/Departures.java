@@ -7,7 +7,7 @@ import carousel.totem.internal.RingContext;
 /** Logs why a new ring has lost members, and records them for their readmission. */
 record Departures(
         RingContext context,
-        Peers peers,
+        PeerMeasurements peers,
         FaultLog faults,
         FailureDetector detector,
         Outages outages,

@@ -8,9 +8,9 @@ import carousel.totem.internal.RingContext;
 /** Decides from the settings, the quorum rule and the members' software which timeouts apply (protocol rule U-1). */
 public final class DetectionMode {
     private final RingContext context;
-    private final Peers peers;
+    private final PeerMeasurements peers;
 
-    DetectionMode(RingContext context, Peers peers) {
+    DetectionMode(RingContext context, PeerMeasurements peers) {
         this.context = context;
         this.peers = peers;
     }

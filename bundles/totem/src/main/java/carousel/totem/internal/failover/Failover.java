@@ -48,7 +48,7 @@ public final class Failover {
     private final RingTransitions states;
     private final Membership membership;
     private final LeaseKeeper leaseKeeper;
-    private final Peers peers;
+    private final PeerMeasurements peers;
     private final DetectionMode mode;
     private final MergeRules mergeRules;
     private final FaultLog faults;
@@ -99,7 +99,7 @@ public final class Failover {
         this.membership = membership;
         this.leaseKeeper = leaseKeeper;
         stayOut = context.newTimer(this::scheduleCheck);
-        peers = new Peers(context);
+        peers = new PeerMeasurements(context);
         faults = new FaultLog(context);
         detector = new FailureDetector(context, peers);
         quality = new PathQuality(context, peers);

@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 /** Decides which members have failed, and whether this node is the one that is cut off (protocol rules U-2 to U-4). */
 final class FailureDetector {
     private final RingContext context;
-    private final Peers peers;
+    private final PeerMeasurements peers;
 
     /** When each candidate that is not a member was first seen, by node id. */
     private final Map<Integer, Long> newcomerSinceNanos = new HashMap<>();
 
-    FailureDetector(RingContext context, Peers peers) {
+    FailureDetector(RingContext context, PeerMeasurements peers) {
         this.context = context;
         this.peers = peers;
     }

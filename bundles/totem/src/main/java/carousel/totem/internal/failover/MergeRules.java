@@ -6,11 +6,11 @@ import carousel.totem.internal.RingContext;
 /** Keeps a merge of rings from stalling the majority or costing it its quorum (protocol rules U-6, Q-5). */
 public final class MergeRules {
     private final RingContext context;
-    private final Peers peers;
+    private final PeerMeasurements peers;
     private final DetectionMode mode;
     private final Quarantine quarantine;
 
-    MergeRules(RingContext context, Peers peers, DetectionMode mode, Quarantine quarantine) {
+    MergeRules(RingContext context, PeerMeasurements peers, DetectionMode mode, Quarantine quarantine) {
         this.context = context;
         this.peers = peers;
         this.mode = mode;

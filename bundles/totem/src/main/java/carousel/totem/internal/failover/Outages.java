@@ -11,13 +11,13 @@ import java.util.Map;
  */
 final class Outages {
     private final RingContext context;
-    private final Peers peers;
+    private final PeerMeasurements peers;
     private final Map<Integer, Long> longestSilenceNanos = new HashMap<>();
 
     /** The non-members that have responded as candidates. The silence of others may date from before they started. */
     private final NodeSet joining = new NodeSet();
 
-    Outages(RingContext context, Peers peers) {
+    Outages(RingContext context, PeerMeasurements peers) {
         this.context = context;
         this.peers = peers;
     }

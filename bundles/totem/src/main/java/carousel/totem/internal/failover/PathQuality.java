@@ -12,7 +12,7 @@ import java.util.Map;
  */
 final class PathQuality {
     private final RingContext context;
-    private final Peers peers;
+    private final PeerMeasurements peers;
 
     /** The members, or the candidates while a ring forms. */
     private final NodeSet ring = new NodeSet();
@@ -35,7 +35,7 @@ final class PathQuality {
 
     private boolean isBadNow;
 
-    PathQuality(RingContext context, Peers peers) {
+    PathQuality(RingContext context, PeerMeasurements peers) {
         this.context = context;
         this.peers = peers;
     }

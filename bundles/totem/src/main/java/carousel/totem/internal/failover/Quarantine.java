@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Quarantine {
     private final RingContext context;
-    private final Peers peers;
+    private final PeerMeasurements peers;
     private final FaultLog faults;
 
     /** The nodes that an administrator of this node has released, and that are still quarantined. */
@@ -26,7 +26,7 @@ final class Quarantine {
 
     private Map<Integer, QuarantinedNode> quarantined = Map.of();
 
-    Quarantine(RingContext context, Peers peers, FaultLog faults) {
+    Quarantine(RingContext context, PeerMeasurements peers, FaultLog faults) {
         this.context = context;
         this.peers = peers;
         this.faults = faults;

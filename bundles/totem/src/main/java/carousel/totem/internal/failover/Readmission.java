@@ -39,10 +39,10 @@ final class Readmission {
     }
 
     private final RingContext context;
-    private final Peers peers;
+    private final PeerMeasurements peers;
     private final Map<Integer, History> histories = new TreeMap<>();
 
-    Readmission(RingContext context, Peers peers) {
+    Readmission(RingContext context, PeerMeasurements peers) {
         this.context = context;
         this.peers = peers;
     }

@@ -3,7 +3,7 @@ package carousel.totem.internal.membership;
 import carousel.api.totem.RingId;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.SequenceNumber;
-import carousel.totem.internal.message.Frame;
+import carousel.totem.internal.message.DatagramFrame;
 import carousel.totem.internal.message.FrameSize;
 import carousel.totem.internal.message.MessageWindow;
 import carousel.totem.internal.wire.Datagram;
@@ -68,21 +68,21 @@ public final class RecoveryQueue {
      * Returns a copy of the next message with space for the encapsulating header before it, or null if the queue is
      * empty.
      */
-    public @Nullable Frame poll() {
+    public @Nullable DatagramFrame poll() {
         MessageWindow window = source;
         if (window != null) {
             markResent();
         }
         while (window != null && SequenceNumber.precedes(last, end)) {
             last++;
-            Frame inner = window.get(last);
+            DatagramFrame inner = window.get(last);
             if (inner != null && canEncapsulate(inner)) {
                 size--;
                 if (resent.get(end - last)) {
                     continue;
                 }
                 int length = Mcast.LENGTH + inner.length;
-                Frame frame = context.pool.take(FrameSize.forDatagram(length));
+                DatagramFrame frame = context.pool.take(FrameSize.forDatagram(length));
                 frame.start = 0;
                 frame.length = length;
                 frame.foreignSender = 0;
@@ -97,7 +97,7 @@ public final class RecoveryQueue {
         MessageWindow recovered = context.recoveryWindow;
         while (SequenceNumber.precedes(inspectedSeq, recovered.aru())) {
             inspectedSeq++;
-            Frame outer = recovered.get(inspectedSeq);
+            DatagramFrame outer = recovered.get(inspectedSeq);
             if (outer != null && carriesOldMessage(outer, context.installedRingId)) {
                 int seq = Mcast.seq(outer.bytes, outer.start + Mcast.LENGTH);
                 int index = end - seq;
@@ -109,7 +109,7 @@ public final class RecoveryQueue {
     }
 
     /** Returns whether a message of the new ring encapsulates a valid message of the given ring. */
-    static boolean carriesOldMessage(Frame outer, RingId oldRing) {
+    static boolean carriesOldMessage(DatagramFrame outer, RingId oldRing) {
         int at = outer.start + Mcast.LENGTH;
         return Header.encapsulated(outer.bytes, outer.start) == Header.ENCAPSULATED
                 && Datagram.validate(outer.bytes, at, outer.length - Mcast.LENGTH) == ValidationResult.ACCEPTED
@@ -118,7 +118,7 @@ public final class RecoveryQueue {
                 && RingIdField.matches(outer.bytes, at + Mcast.RING_OFFSET, oldRing);
     }
 
-    private static boolean canEncapsulate(@Nullable Frame inner) {
+    private static boolean canEncapsulate(@Nullable DatagramFrame inner) {
         return inner != null && Mcast.LENGTH + inner.length <= Header.MAX_DATAGRAM_BYTES;
     }
 }

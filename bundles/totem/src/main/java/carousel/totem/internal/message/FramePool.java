@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class FramePool {
     private final Map<FrameSize, FreeList> freeLists = new EnumMap<>(FrameSize.class);
 
-    public Frame take(FrameSize size) {
-        Frame frame = freeList(size).take();
-        return frame == null ? new Frame(size) : frame;
+    public DatagramFrame take(FrameSize size) {
+        DatagramFrame frame = freeList(size).take();
+        return frame == null ? new DatagramFrame(size) : frame;
     }
 
-    public void release(Frame frame) {
+    public void release(DatagramFrame frame) {
         freeList(frame.size).free.addLast(frame);
     }
 
@@ -45,13 +45,13 @@ public final class FramePool {
     }
 
     private static final class FreeList {
-        final ArrayDeque<Frame> free = new ArrayDeque<>();
-        private final ArrayDeque<WeakReference<Frame>> trimmed = new ArrayDeque<>();
+        final ArrayDeque<DatagramFrame> free = new ArrayDeque<>();
+        private final ArrayDeque<WeakReference<DatagramFrame>> trimmed = new ArrayDeque<>();
         private int lowWater;
 
         @Nullable
-        Frame take() {
-            Frame frame = free.pollLast();
+        DatagramFrame take() {
+            DatagramFrame frame = free.pollLast();
             lowWater = Math.min(lowWater, free.size());
             while (frame == null && !trimmed.isEmpty()) {
                 frame = trimmed.removeLast().get();

@@ -27,9 +27,9 @@ public final class MessagePacker {
     private final FramePool pool;
     private final int netMtuBytes;
     private final int usableSlots;
-    private final ArrayDeque<Frame> queue = new ArrayDeque<>();
+    private final ArrayDeque<DatagramFrame> queue = new ArrayDeque<>();
     private int[] partLengths = new int[FrameSize.TINY.maxParts()];
-    private @Nullable Frame staging;
+    private @Nullable DatagramFrame staging;
     private int partCount;
     private int dataLength;
     private int continuation;
@@ -62,7 +62,7 @@ public final class MessagePacker {
         return queue.isEmpty() && partCount == 0;
     }
 
-    public @Nullable Frame poll() {
+    public @Nullable DatagramFrame poll() {
         return queue.pollFirst();
     }
 
@@ -79,7 +79,7 @@ public final class MessagePacker {
      * @param nodeId a node outside the ring, or 0 for this node
      */
     public void setSender(int nodeId) {
-        Frame frame = staging;
+        DatagramFrame frame = staging;
         if (nodeId != foreignSender && frame != null) {
             finishFrame(frame, 0);
         }
@@ -94,7 +94,7 @@ public final class MessagePacker {
             int left = total - done;
             int freeBytes = netMtuBytes - PackedMessages.headerLength(partCount + 1) - dataLength;
             int chunkBytes = Math.min(left, freeBytes);
-            Frame frame = frameFor(dataLength + chunkBytes, partCount + 1);
+            DatagramFrame frame = frameFor(dataLength + chunkBytes, partCount + 1);
             copy(frame, frame.size.headroom() + dataLength, group, header, payload, done, chunkBytes);
             addPartLength(chunkBytes);
             dataLength += chunkBytes;
@@ -116,7 +116,7 @@ public final class MessagePacker {
 
     /** Queues the partly filled packet for sending. Called when the token arrives (protocol rule T-6). */
     public void flush() {
-        Frame frame = staging;
+        DatagramFrame frame = staging;
         if (frame != null && queue.size() < usableSlots) {
             finishFrame(frame, 0);
         }
@@ -130,19 +130,19 @@ public final class MessagePacker {
      * lose any other messages in those frames, such as a notice that a process has left its group.
      */
     public void isolatePartlySentMessage() {
-        Frame first = queue.peekFirst();
+        DatagramFrame first = queue.peekFirst();
         int continuedFragment = first == null ? continuation : PackedMessages.continuation(first.bytes, packet(first));
         if (continuedFragment == 0) {
             return;
         }
-        Frame filled = staging;
+        DatagramFrame filled = staging;
         if (filled != null) {
             finishFrame(filled, 0);
         }
-        ArrayDeque<Frame> queued = new ArrayDeque<>(queue);
+        ArrayDeque<DatagramFrame> queued = new ArrayDeque<>(queue);
         queue.clear();
         boolean isMessageComplete = false;
-        for (Frame frame : queued) {
+        for (DatagramFrame frame : queued) {
             int parts = PackedMessages.messageCount(frame.bytes, packet(frame));
             int fragmented = PackedMessages.fragmented(frame.bytes, packet(frame));
             if (!isMessageComplete && parts > 1) {
@@ -156,7 +156,7 @@ public final class MessagePacker {
         }
     }
 
-    private static int packet(Frame frame) {
+    private static int packet(DatagramFrame frame) {
         return frame.start + Mcast.LENGTH;
     }
 
@@ -164,7 +164,7 @@ public final class MessagePacker {
      * Copies a frame's packed messages or fragments, from index {@code from} up to {@code to} (exclusive), into a new
      * frame.
      */
-    private Frame copyOf(Frame frame, int from, int to, int fragmented, int continued) {
+    private DatagramFrame copyOf(DatagramFrame frame, int from, int to, int fragmented, int continued) {
         int packet = packet(frame);
         int at = packet + PackedMessages.headerLength(PackedMessages.messageCount(frame.bytes, packet));
         for (int i = 0; i < from; i++) {
@@ -174,7 +174,7 @@ public final class MessagePacker {
         for (int i = from; i < to; i++) {
             bytes += PackedMessages.messageLength(frame.bytes, packet, i);
         }
-        Frame copy = pool.take(FrameSize.forPacking(bytes, to - from));
+        DatagramFrame copy = pool.take(FrameSize.forPacking(bytes, to - from));
         int header = PackedMessages.headerLength(to - from);
         copy.start = copy.size.headroom() - header - Mcast.LENGTH;
         copy.length = Mcast.LENGTH + header + bytes;
@@ -189,14 +189,14 @@ public final class MessagePacker {
     }
 
     void clear() {
-        Frame frame = staging;
+        DatagramFrame frame = staging;
         if (frame != null) {
             pool.release(frame);
             staging = null;
         }
         partCount = 0;
         dataLength = 0;
-        for (Frame queued = queue.poll(); queued != null; queued = queue.poll()) {
+        for (DatagramFrame queued = queue.poll(); queued != null; queued = queue.poll()) {
             pool.release(queued);
         }
     }
@@ -208,14 +208,14 @@ public final class MessagePacker {
         partLengths[partCount++] = bytes;
     }
 
-    private Frame frameFor(int dataBytes, int parts) {
-        Frame current = staging;
+    private DatagramFrame frameFor(int dataBytes, int parts) {
+        DatagramFrame current = staging;
         if (current != null
                 && parts <= current.size.maxParts()
                 && dataBytes <= current.size.capacity() - current.size.headroom()) {
             return current;
         }
-        Frame frame = pool.take(FrameSize.forPacking(dataBytes, parts));
+        DatagramFrame frame = pool.take(FrameSize.forPacking(dataBytes, parts));
         if (current != null) {
             frame.bytes.put(frame.size.headroom(), current.bytes, current.size.headroom(), dataLength);
             pool.release(current);
@@ -225,7 +225,7 @@ public final class MessagePacker {
     }
 
     private static void copy(
-            Frame frame, int at, byte[] group, ByteBuffer header, ByteBuffer payload, int from, int count) {
+            DatagramFrame frame, int at, byte[] group, ByteBuffer header, ByteBuffer payload, int from, int count) {
         int target = at;
         int source = from;
         int left = count;
@@ -250,7 +250,7 @@ public final class MessagePacker {
         }
     }
 
-    private void finishFrame(Frame frame, int fragmented) {
+    private void finishFrame(DatagramFrame frame, int fragmented) {
         int headerLength = PackedMessages.headerLength(partCount);
         int at = frame.size.headroom() - headerLength;
         PackedMessages.put(frame.bytes, at, fragmented, continuation, partCount);

@@ -25,7 +25,7 @@ public final class MessageUnpacker {
     }
 
     /** Delivers the messages that this frame completes (protocol rule D-4). */
-    public void unpack(Frame frame) {
+    public void unpack(DatagramFrame frame) {
         int sender = Header.nodeId(frame.bytes, frame.start); // may be a node outside the ring, unlike Mcast.systemFrom
         int packet = frame.start + Mcast.LENGTH;
         ByteBuffer bytes = frame.bytes;
@@ -75,7 +75,7 @@ public final class MessageUnpacker {
         assembly.isDiscarding = fragmented != 0;
     }
 
-    private void deliver(int sender, ByteBuffer bytes, Frame frame, int at, int length) {
+    private void deliver(int sender, ByteBuffer bytes, DatagramFrame frame, int at, int length) {
         int header = GroupHeader.length(bytes, at, length);
         MessageGroup group = header == GroupHeader.MALFORMED ? null : GroupHeader.group(bytes, at);
         if (group == null) {

@@ -15,7 +15,7 @@ public final class MessageWindow {
     private static final int INITIAL_CAPACITY = 64;
 
     private final FramePool pool;
-    private @Nullable Frame[] frames = new @Nullable Frame[INITIAL_CAPACITY];
+    private @Nullable DatagramFrame[] frames = new @Nullable DatagramFrame[INITIAL_CAPACITY];
     private byte[] missCounts = new byte[INITIAL_CAPACITY];
     private int lastReleased;
     private int aru;
@@ -59,12 +59,12 @@ public final class MessageWindow {
         return get(seq) != null;
     }
 
-    public @Nullable Frame get(int seq) {
+    public @Nullable DatagramFrame get(int seq) {
         return Integer.compareUnsigned(seq - lastReleased - 1, frames.length) < 0 ? frames[index(seq)] : null;
     }
 
     /** Stores a frame and takes ownership of it. The sequence number must be in the window and not yet present. */
-    public void put(int seq, Frame frame) {
+    public void put(int seq, DatagramFrame frame) {
         ensureCapacity(seq);
         int index = index(seq);
         frames[index] = frame;
@@ -95,7 +95,7 @@ public final class MessageWindow {
     public void releaseThrough(int seq) {
         while (SequenceNumber.precedes(lastReleased, seq)) {
             int index = index(lastReleased + 1);
-            Frame frame = frames[index];
+            DatagramFrame frame = frames[index];
             if (frame != null) {
                 frames[index] = null;
                 memoryBytes -= frame.size.capacity();
@@ -116,7 +116,7 @@ public final class MessageWindow {
     public void trim() {
         boolean isEmpty = lastReleased == highSeq && !SequenceNumber.precedes(lastReleased, highMissed);
         if (isEmpty && frames.length > INITIAL_CAPACITY) {
-            frames = new @Nullable Frame[INITIAL_CAPACITY];
+            frames = new @Nullable DatagramFrame[INITIAL_CAPACITY];
             missCounts = new byte[INITIAL_CAPACITY];
         }
     }
@@ -128,12 +128,12 @@ public final class MessageWindow {
     /** Releases all frames and restarts the window. The first message will be {@code start + 1}. */
     public void reset(int start) {
         for (int i = 0; i < frames.length; i++) {
-            Frame frame = frames[i];
+            DatagramFrame frame = frames[i];
             if (frame != null) {
                 pool.release(frame);
             }
         }
-        frames = new @Nullable Frame[INITIAL_CAPACITY];
+        frames = new @Nullable DatagramFrame[INITIAL_CAPACITY];
         missCounts = new byte[INITIAL_CAPACITY];
         memoryBytes = 0;
         lastReleased = start;
@@ -159,7 +159,7 @@ public final class MessageWindow {
         while (capacity < distance) {
             capacity *= 2;
         }
-        @Nullable Frame[] grown = new @Nullable Frame[capacity];
+        @Nullable DatagramFrame[] grown = new @Nullable DatagramFrame[capacity];
         byte[] grownMissCounts = new byte[capacity];
         for (int i = 1; i <= frames.length; i++) {
             int moved = lastReleased + i;

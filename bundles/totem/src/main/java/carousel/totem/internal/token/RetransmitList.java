@@ -4,7 +4,7 @@ import carousel.api.log.Priority;
 import carousel.api.totem.RingCounter;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.SequenceNumber;
-import carousel.totem.internal.message.Frame;
+import carousel.totem.internal.message.DatagramFrame;
 import carousel.totem.internal.message.MessageWindow;
 import carousel.totem.internal.wire.OrfToken;
 import carousel.totem.internal.wire.RingIdField;
@@ -35,7 +35,7 @@ final class RetransmitList {
         int sent = 0;
         int kept = 0;
         for (int i = 0; i < entries; i++) {
-            Frame frame = sent < allowed && RingIdField.matches(token, OrfToken.rtrItem(0, i), context.ringId)
+            DatagramFrame frame = sent < allowed && RingIdField.matches(token, OrfToken.rtrItem(0, i), context.ringId)
                     ? window.get(OrfToken.rtrSeq(token, 0, i))
                     : null;
             if (frame != null) {

@@ -8,9 +8,9 @@ import carousel.totem.internal.RingTransitions;
 import carousel.totem.internal.SequenceNumber;
 import carousel.totem.internal.failover.Failover;
 import carousel.totem.internal.membership.CommitGate;
-import carousel.totem.internal.membership.Recovery;
-import carousel.totem.internal.message.Delivery;
-import carousel.totem.internal.message.Frame;
+import carousel.totem.internal.membership.RingRecovery;
+import carousel.totem.internal.message.OrderedDelivery;
+import carousel.totem.internal.message.DatagramFrame;
 import carousel.totem.internal.message.MessageWindow;
 import carousel.totem.internal.message.SendQueues;
 import carousel.totem.internal.wire.Header;
@@ -42,11 +42,11 @@ public final class TokenPassing {
     private final RingTransitions states;
     private final Failover failover;
     private final CommitGate gate;
-    private final Recovery recovery;
-    private final Delivery delivery;
+    private final RingRecovery recovery;
+    private final OrderedDelivery delivery;
     private final SendQueues sendQueues;
     private final Runnable visitEnded;
-    private final FlowControl flowControl;
+    private final TokenFlowControl flowControl;
     private final RetransmitList retransmitList;
     private final TokenTimers timers;
     private final TokenHeartbeat heartbeat;
@@ -75,8 +75,8 @@ public final class TokenPassing {
             RingTransitions states,
             Failover failover,
             CommitGate gate,
-            Recovery recovery,
-            Delivery delivery,
+            RingRecovery recovery,
+            OrderedDelivery delivery,
             SendQueues sendQueues,
             Runnable visitEnded) {
         this.context = context;
@@ -89,7 +89,7 @@ public final class TokenPassing {
         this.visitEnded = visitEnded;
         trimmedNanos = context.loop.nanoTime();
         delayTimer = context.newTimer(this::sendToken);
-        flowControl = new FlowControl(context);
+        flowControl = new TokenFlowControl(context);
         retransmitList = new RetransmitList(context);
         timers = new TokenTimers(context, states, failover, this::tokenRetransmitted);
         heartbeat = new TokenHeartbeat(context, states);
@@ -339,7 +339,7 @@ public final class TokenPassing {
                 && !(isBounded && window.memoryBytes() >= MAX_WINDOW_BYTES)
                 && window.isInWindow(seq + 1)
                 && !window.contains(seq + 1)) {
-            Frame frame = nextFrame();
+            DatagramFrame frame = nextFrame();
             if (frame == null) {
                 break;
             }
@@ -359,7 +359,7 @@ public final class TokenPassing {
         return sent;
     }
 
-    private @Nullable Frame nextFrame() {
+    private @Nullable DatagramFrame nextFrame() {
         return states.is(RingState.RECOVERY)
                 ? recovery.queue().poll()
                 : sendQueues.inUse().poll();

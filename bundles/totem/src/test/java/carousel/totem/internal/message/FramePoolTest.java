@@ -10,8 +10,8 @@ class FramePoolTest {
     @Test
     void trimReleasesUnusedFrames() {
         FramePool pool = new FramePool();
-        Frame first = pool.take(FrameSize.LARGE);
-        Frame second = pool.take(FrameSize.LARGE);
+        DatagramFrame first = pool.take(FrameSize.LARGE);
+        DatagramFrame second = pool.take(FrameSize.LARGE);
         pool.release(first);
         pool.release(second);
         pool.trim();
@@ -25,7 +25,7 @@ class FramePoolTest {
     @Test
     void reusesTrimmedFramesThatHaveNotBeenCollected() {
         FramePool pool = new FramePool();
-        Frame frame = pool.take(FrameSize.LARGE);
+        DatagramFrame frame = pool.take(FrameSize.LARGE);
         pool.release(frame);
         pool.trim();
         pool.trim();

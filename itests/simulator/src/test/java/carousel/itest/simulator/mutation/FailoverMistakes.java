@@ -27,7 +27,7 @@ final class FailoverMistakes {
 
     static final Mutation EARLY_EVICTION = Mutation.of(
             "a member is evicted after half the token timeout",
-            "Peers",
+            "PeerMeasurements",
             "void configure(FailoverSettings next) {",
             """
             void configure(FailoverSettings given) {

@@ -27,7 +27,7 @@ final class Mistakes {
                     ""),
             Mutation.of(
                             "messages are delivered before a gap is closed",
-                            "Delivery",
+                            "OrderedDelivery",
                             "context.highDelivered != window.aru()",
                             "context.highDelivered != window.highSeq()")
                     .and("""
@@ -35,7 +35,7 @@ final class Mistakes {
                                 "message " + Integer.toUnsignedString(seq) + " to be delivered is gone: " + window);
                             """, "context.highDelivered = seq; continue;"),
             Mutation.of(
-                    "the old ring's messages are forgotten", "Recovery", "if (isSomethingMissing) {", "if (false) {"),
+                    "the old ring's messages are forgotten", "RingRecovery", "if (isSomethingMissing) {", "if (false) {"),
             Mutation.of(
                     "one of the old ring's messages is forgotten",
                     "RecoveryQueue",
@@ -52,14 +52,14 @@ final class Mistakes {
                     "Commitment",
                     "context.store.store(ringId.sequence());",
                     "context.store.load();"),
-            Mutation.of("two messages change places", "Delivery", """
+            Mutation.of("two messages change places", "OrderedDelivery", """
                     + window);
                     }
                     deliver(seq, frame);
                     """, """
                     + window);
                     }
-                    Frame after = window.get(seq + 1);
+                    DatagramFrame after = window.get(seq + 1);
                     if (after != null && seq % 16 == 3 && seq != window.aru()) {
                         deliver(seq + 1, after);
                         deliver(seq, frame);
@@ -70,22 +70,22 @@ final class Mistakes {
                     """),
             Mutation.of(
                     "a message is delivered twice",
-                    "Delivery",
+                    "OrderedDelivery",
                     "unpacker.unpack(frame);",
                     "unpacker.unpack(frame); if (seq % 64 == 9) { unpacker.unpack(frame); }"),
             Mutation.of(
                     "the transitional configuration is left out when nobody left",
-                    "Installation",
+                    "RingInstallation",
                     "if (context.running) { context.listener.configurationChanged(new ConfigurationChange( ConfigurationChange.Kind.TRANSITIONAL,",
                     "if (context.running && !left.isEmpty()) { context.listener.configurationChanged(new ConfigurationChange( ConfigurationChange.Kind.TRANSITIONAL,"),
             Mutation.of(
                     "after a gap, messages of members that are gone are delivered",
-                    "Delivery",
+                    "OrderedDelivery",
                     "frame != null && originators.contains(Mcast.systemFrom(frame.bytes, frame.start))",
                     "frame != null"),
             Mutation.of(
                     "after a gap, nothing is delivered",
-                    "Delivery",
+                    "OrderedDelivery",
                     "frame != null && originators.contains(Mcast.systemFrom(frame.bytes, frame.start))",
                     "false"),
             Mutation.of(
@@ -115,22 +115,22 @@ final class Mistakes {
                     "if (false) {"),
             Mutation.of(
                     "a ring is installed before all members have all messages",
-                    "Recovery",
+                    "RingRecovery",
                     "quietVisits >= QUIET_VISITS_TO_COUNT && allMembersComplete ? rotations + 1 : 0",
                     "quietVisits >= 1 ? 2 : 0"),
             Mutation.of(
                     "a node from another ring counts as a transitional member",
-                    "Recovery",
+                    "RingRecovery",
                     "context.members.contains(nodeId) && RingIdField.matches(commit, entry, context.installedRingId)",
                     "context.members.contains(nodeId)"),
             Mutation.of(
                     "more messages are sent at a visit than allowed",
-                    "FlowControl",
+                    "TokenFlowControl",
                     "Integer.compareUnsigned(windowLeft, maxMessages) < 0 ? windowLeft : maxMessages;",
                     "maxMessages + 2;"),
             Mutation.of(
                     "the half message of a member that left is kept",
-                    "Installation",
+                    "RingInstallation",
                     "delivery.forget(left.get(i));",
                     ""),
             Mutation.of(
@@ -140,7 +140,7 @@ final class Mistakes {
                     "normal.clear();"),
             Mutation.of(
                     "messages of applications are sent before the end of the synchronisation",
-                    "Installation",
+                    "RingInstallation",
                     "context.waitingForTransition = true;",
                     ""),
             Mutation.of(

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
  * A pooled buffer that holds one datagram. The same buffer is used to build or receive the datagram, to retransmit it
  * and to deliver it. A frame has one owner at a time.
  */
-public final class Frame {
+public final class DatagramFrame {
     /** The frame's memory. Use only absolute gets and puts, so that position and limit never change. */
     public final ByteBuffer bytes;
 
@@ -21,7 +21,7 @@ public final class Frame {
     /** The node outside the ring on whose behalf the message is sent, or 0 for this node's own messages. */
     public int foreignSender;
 
-    Frame(FrameSize size) {
+    DatagramFrame(FrameSize size) {
         this.size = size;
         bytes = ByteBuffer.allocateDirect(size.capacity()).order(ByteOrder.LITTLE_ENDIAN);
         wire = bytes.duplicate().order(ByteOrder.LITTLE_ENDIAN);

@@ -8,14 +8,14 @@ import java.nio.ByteBuffer;
  * Limits how many messages a member may send per token visit (protocol rules F-1, F-2). All numbers are unsigned and
  * may wrap.
  */
-public final class FlowControl {
+public final class TokenFlowControl {
     private final RingContext context;
     /** The number of messages sent at the previous token visit (Corosync's my_trc). */
     private int sentLastVisit;
     /** The length of the send queue at the previous token visit (Corosync's my_pbl). */
     private int previousBacklog;
 
-    public FlowControl(RingContext context) {
+    public TokenFlowControl(RingContext context) {
         this.context = context;
     }
 

@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets the link layer's measurements of the other nodes. */
-final class Peers {
+final class PeerMeasurements {
     /**
      * The percentage of lost round trips at which fast retransmission can no longer compensate for the loss. It equals
      * about 45 % loss in each direction.
@@ -29,7 +29,7 @@ final class Peers {
     /** The peers' decoded status notes, by node id. Null except during {@link #withCachedNotes}. */
     private @Nullable Map<Integer, RingNote> cachedNotes;
 
-    Peers(RingContext context) {
+    PeerMeasurements(RingContext context) {
         this.context = context;
     }
 

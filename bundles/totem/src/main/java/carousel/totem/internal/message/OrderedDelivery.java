@@ -6,11 +6,11 @@ import carousel.totem.internal.SequenceNumber;
 import carousel.totem.internal.wire.Mcast;
 
 /** Delivers the messages of a ring in sequence order (protocol rule D-3). */
-public final class Delivery {
+public final class OrderedDelivery {
     private final RingContext context;
     private final MessageUnpacker unpacker;
 
-    public Delivery(RingContext context) {
+    public OrderedDelivery(RingContext context) {
         this.context = context;
         unpacker = new MessageUnpacker(context);
     }
@@ -19,7 +19,7 @@ public final class Delivery {
     public void deliverContiguous(MessageWindow window) {
         while (context.running && context.highDelivered != window.aru()) {
             int seq = context.highDelivered + 1;
-            Frame frame = window.get(seq);
+            DatagramFrame frame = window.get(seq);
             if (frame == null) {
                 throw new IllegalStateException(
                         "message " + Integer.toUnsignedString(seq) + " to be delivered is gone: " + window);
@@ -35,7 +35,7 @@ public final class Delivery {
     public void deliverAfterGaps(MessageWindow window, NodeSet originators) {
         while (context.running && SequenceNumber.precedes(context.highDelivered, window.highSeq())) {
             int seq = context.highDelivered + 1;
-            Frame frame = window.get(seq);
+            DatagramFrame frame = window.get(seq);
             if (frame != null && originators.contains(Mcast.systemFrom(frame.bytes, frame.start))) {
                 deliver(seq, frame);
             } else {
@@ -53,7 +53,7 @@ public final class Delivery {
         unpacker.trim();
     }
 
-    private void deliver(int seq, Frame frame) {
+    private void deliver(int seq, DatagramFrame frame) {
         context.highDelivered = seq;
         context.statistics.messagesDelivered++;
         unpacker.unpack(frame);

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  * Ensures that the surviving members of the old ring have the same messages before the new ring is installed
  * (totem-protocol 9).
  */
-public final class Recovery {
+public final class RingRecovery {
     /**
      * After this many token visits in a row at which no member has old messages left to resend, the token's {@code seq}
      * field is known to be the number of the last resent message.
@@ -41,7 +41,7 @@ public final class Recovery {
     private int installSeq;
     private boolean hasOriginatedToken;
 
-    public Recovery(RingContext context) {
+    public RingRecovery(RingContext context) {
         this.context = context;
         queue = new RecoveryQueue(context);
     }

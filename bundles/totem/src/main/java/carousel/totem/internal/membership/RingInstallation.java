@@ -4,8 +4,8 @@ import carousel.api.log.Priority;
 import carousel.api.totem.ConfigurationChange;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.message.Delivery;
-import carousel.totem.internal.message.Frame;
+import carousel.totem.internal.message.OrderedDelivery;
+import carousel.totem.internal.message.DatagramFrame;
 import carousel.totem.internal.message.FrameSize;
 import carousel.totem.internal.message.MessageWindow;
 import carousel.totem.internal.wire.Mcast;
@@ -15,14 +15,14 @@ import java.util.List;
  * The steps that replace the old ring with the new one after recovery. {@code RingStates.install} calls them in the
  * required order (totem-protocol, section 10).
  */
-public final class Installation {
+public final class RingInstallation {
     private final RingContext context;
-    private final Delivery delivery;
+    private final OrderedDelivery delivery;
     private final NodeSet left = new NodeSet();
     private final NodeSet joined = new NodeSet();
     private final NodeSet silent = new NodeSet();
 
-    public Installation(RingContext context, Delivery delivery) {
+    public RingInstallation(RingContext context, OrderedDelivery delivery) {
         this.context = context;
         this.delivery = delivery;
     }
@@ -111,7 +111,7 @@ public final class Installation {
         MessageWindow recovered = context.recoveryWindow;
         MessageWindow old = context.ringWindow;
         for (int seq = recovered.lastReleased(); seq != recovered.aru(); seq++) {
-            Frame outer = recovered.get(seq + 1);
+            DatagramFrame outer = recovered.get(seq + 1);
             if (outer == null) {
                 throw new IllegalStateException("Cannot install the new ring: recovered message " + (seq + 1) + " is"
                         + " missing from the message window: " + recovered);
@@ -123,7 +123,7 @@ public final class Installation {
             }
             int innerSeq = Mcast.seq(outer.bytes, at);
             if (old.isInWindow(innerSeq) && !old.contains(innerSeq)) {
-                Frame inner = context.pool.take(FrameSize.forDatagram(length));
+                DatagramFrame inner = context.pool.take(FrameSize.forDatagram(length));
                 inner.bytes.put(0, outer.bytes, at, length);
                 inner.start = 0;
                 inner.length = length;
