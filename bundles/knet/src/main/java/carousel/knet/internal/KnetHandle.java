@@ -20,17 +20,17 @@ import carousel.knet.internal.connectivity.ConnectivityMonitor;
 import carousel.knet.internal.crypto.CryptoMismatch;
 import carousel.knet.internal.crypto.CryptoOverhead;
 import carousel.knet.internal.crypto.CryptoSlots;
-import carousel.knet.internal.data.Channels;
+import carousel.knet.internal.data.OpenChannels;
 import carousel.knet.internal.data.Loopback;
 import carousel.knet.internal.data.ReassemblyPool;
-import carousel.knet.internal.data.Receiver;
+import carousel.knet.internal.data.PacketReceiver;
 import carousel.knet.internal.data.SequenceNumbers;
 import carousel.knet.internal.data.Transmitter;
-import carousel.knet.internal.endpoint.Endpoints;
+import carousel.knet.internal.endpoint.SharedEndpoints;
 import carousel.knet.internal.endpoint.InterfaceNumbers;
 import carousel.knet.internal.link.ControlSender;
-import carousel.knet.internal.link.Heartbeat;
-import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.HeartbeatTimer;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
@@ -66,9 +66,9 @@ public final class KnetHandle implements Knet {
     private final ControlSender control;
     private final Loopback loopback;
     private final Transmitter transmitter;
-    private final Channels channels = new Channels();
-    private final Endpoints endpoints;
-    private final Heartbeat heartbeat;
+    private final OpenChannels channels = new OpenChannels();
+    private final SharedEndpoints endpoints;
+    private final HeartbeatTimer heartbeat;
     private final ConnectivityMonitor monitor;
     private final MissingProviders missingProviders;
 
@@ -114,7 +114,7 @@ public final class KnetHandle implements Knet {
         loopback = new Loopback(nodeId, loop, listener);
         transmitter = new Transmitter(
                 loop, this.settings, hosts, linkStates, sequence, compression, crypto, control, counters, nodeId);
-        Receiver receiver = new Receiver(
+        PacketReceiver receiver = new PacketReceiver(
                 loop,
                 this.settings,
                 hosts,
@@ -128,9 +128,9 @@ public final class KnetHandle implements Knet {
                 channels,
                 new CryptoMismatch(loop, hosts, logger),
                 monitor);
-        endpoints = new Endpoints(
+        endpoints = new SharedEndpoints(
                 loop, receiver, linkStates, crypto, interfaces, settings.ipDscp(), monitor::announceClosing);
-        heartbeat = new Heartbeat(loop, hosts, linkStates, control, compression, monitor);
+        heartbeat = new HeartbeatTimer(loop, hosts, linkStates, control, compression, monitor);
     }
 
     void start(ProviderSet providers) {
@@ -205,12 +205,12 @@ public final class KnetHandle implements Knet {
         if (hosts.get(hostId) != null) {
             throw new IllegalArgumentException("Host " + hostId + " has already been added.");
         }
-        hosts.add(new Host(hostId, name, pool, counters));
+        hosts.add(new PeerHost(hostId, name, pool, counters));
     }
 
     @Override
     public void removeHost(int hostId) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         if (host == null) {
             return;
         }
@@ -225,7 +225,7 @@ public final class KnetHandle implements Knet {
     @Override
     public void addLink(int hostId, LinkSettings link) {
         checkOpen();
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         if (host == null) {
             throw new IllegalArgumentException("Host " + hostId + " is unknown. Add the host before its links.");
         }
@@ -302,7 +302,7 @@ public final class KnetHandle implements Knet {
     @Override
     public void setPolicy(LinkPolicy policy) {
         settings.set(settings.get().withPolicy(policy));
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             linkStates.usableLinksChanged(host);
         }
     }
@@ -360,7 +360,7 @@ public final class KnetHandle implements Knet {
         if (withLoopback) {
             loopback.send(message);
         }
-        transmitter.broadcast(message, Channels.RING);
+        transmitter.broadcast(message, OpenChannels.RING);
     }
 
     @Override
@@ -373,9 +373,9 @@ public final class KnetHandle implements Knet {
             loopback.send(message);
             return;
         }
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         if (host != null) {
-            transmitter.unicast(host, message, Channels.RING);
+            transmitter.unicast(host, message, OpenChannels.RING);
         }
     }
 
@@ -404,7 +404,7 @@ public final class KnetHandle implements Knet {
         @Override
         public void unicast(int hostId, ByteBuffer message) {
             checkMessage(message);
-            Host host = isOpen && !closed ? hosts.find(hostId) : null;
+            PeerHost host = isOpen && !closed ? hosts.find(hostId) : null;
             if (host != null) {
                 transmitter.unicast(host, message, number);
             }
@@ -428,7 +428,7 @@ public final class KnetHandle implements Knet {
     public List<LinkStatus> links() {
         List<LinkStatus> statuses = new ArrayList<>();
         statuses.add(loopback.status());
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             for (int number = 0; number < MAX_LINKS; number++) {
                 Link link = host.link(number);
                 if (link != null) {
@@ -453,7 +453,7 @@ public final class KnetHandle implements Knet {
     /** Returns the memory of all reassembly buffers, used or pooled. It is bounded for any input (knet-wire 3.5). */
     public int reassemblyMemoryBytes() {
         int sum = pool.memoryBytes();
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             sum += host.reassembly.memoryBytes();
         }
         return sum;
@@ -463,7 +463,7 @@ public final class KnetHandle implements Knet {
     public void clearStatistics() {
         counters.clear();
         loopback.clearStatistics();
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             for (int number = 0; number < MAX_LINKS; number++) {
                 Link link = host.link(number);
                 if (link != null) {
@@ -482,7 +482,7 @@ public final class KnetHandle implements Knet {
         heartbeat.stop();
         monitor.close();
         loopback.close();
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             removeHost(host.id);
         }
         compression.close();
@@ -491,7 +491,7 @@ public final class KnetHandle implements Knet {
     }
 
     private @Nullable Link link(int hostId, int linkNumber) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         return host == null || linkNumber < 0 || linkNumber >= MAX_LINKS ? null : host.link(linkNumber);
     }
 

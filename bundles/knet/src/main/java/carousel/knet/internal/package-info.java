@@ -7,10 +7,10 @@
  * <ul>
  * <li>Sending: {@code Transmitter} uses {@code Compression} and {@code SequenceNumbers}. {@code FragmentWriter}
  *     fragments the message and encrypts it with {@code CryptoSlots}. The packets go to the active links of each {@code
- *     Host}.
- * <li>Receiving: packets pass through {@code SharedEndpoint} (one per local address), {@code Receiver} (decrypts,
+ *     PeerHost}.
+ * <li>Receiving: packets pass through {@code SharedEndpoint} (one per local address), {@code PacketReceiver} (decrypts,
  *     validates and dispatches), {@code DuplicateWindow}, {@code Reassembly} and {@code Compression}.
- * <li>Links: {@code Heartbeat} runs the periodic checks, {@code LinkStates} handles links going up and down, {@code
+ * <li>Links: {@code HeartbeatTimer} runs the periodic checks, {@code LinkStates} handles links going up and down, {@code
  *     PathMtuDiscovery} finds the MTU, and {@code ControlSender} sends pings, pongs, probes and replies.
  * <li>Connectivity: {@code ConnectivityMonitor} probes suspect paths, exchanges reports and selects relays.
  * <li>Formats: the package {@code wire} has the packet layouts, and {@code CryptoOverhead} calculates lengths.

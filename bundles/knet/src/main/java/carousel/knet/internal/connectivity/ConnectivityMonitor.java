@@ -11,7 +11,7 @@ import carousel.api.knet.Route;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.knet.internal.link.ControlSender;
-import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
@@ -53,7 +53,7 @@ public final class ConnectivityMonitor implements Connectivity {
     private final KnetListener listener;
     private final PauseDetector pauses;
     private final PeerReports reports;
-    private final Prober prober;
+    private final PathProber prober;
     private final Router router;
     private final Reporter reporter;
     private final LoopTimer timer;
@@ -80,7 +80,7 @@ public final class ConnectivityMonitor implements Connectivity {
         this.listener = listener;
         pauses = new PauseDetector(hosts);
         reports = new PeerReports(nodeId, hosts);
-        prober = new Prober(hosts, linkStates, control);
+        prober = new PathProber(hosts, linkStates, control);
         router = new Router(hosts, linkStates, control, reports, prober);
         reporter = new Reporter(nodeId, loop.nanoTime(), hosts, control, pauses);
         timer = loop.newTimer(this::tick);
@@ -108,7 +108,7 @@ public final class ConnectivityMonitor implements Connectivity {
         }
         if (needsReset) {
             needsReset = false;
-            for (Host host : hosts.all()) {
+            for (PeerHost host : hosts.all()) {
                 router.reset(host);
             }
         }
@@ -131,7 +131,7 @@ public final class ConnectivityMonitor implements Connectivity {
         boolean canSend = control.canSend();
         boolean isBusy = false;
         long delayNanos = TICK_NANOS;
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             if (!canSend) {
                 host.plannedOutage.begin(now);
             } else if (host.plannedOutage.isActive() && hasWorkingRoute(host, now)) {
@@ -163,7 +163,7 @@ public final class ConnectivityMonitor implements Connectivity {
         }
     }
 
-    private static boolean hasWorkingRoute(Host host, long now) {
+    private static boolean hasWorkingRoute(PeerHost host, long now) {
         PingHistory pings = host.routePings();
         return host.isReachable() && pings != null && pings.isWorking(now);
     }
@@ -195,7 +195,7 @@ public final class ConnectivityMonitor implements Connectivity {
      * Probes the direct links to a host that sent or was the target of a relayed ping. Pings are relayed only when a
      * direct path is broken.
      */
-    public void relayedPingReceived(Host host) {
+    public void relayedPingReceived(PeerHost host) {
         if (!host.relay.isInUse()) {
             prober.probe(host, loop.nanoTime(), TICK_NANOS);
             wake();
@@ -203,12 +203,12 @@ public final class ConnectivityMonitor implements Connectivity {
     }
 
     /** Handles a pong from {@code host} that the node {@code via} has forwarded. */
-    public void relayedPongReceived(Host host, Host via, long pingNanos, long backlogNanos) {
+    public void relayedPongReceived(PeerHost host, PeerHost via, long pingNanos, long backlogNanos) {
         router.pongReceived(host, via, loop.nanoTime(), pingNanos, backlogNanos);
     }
 
     /** Passes the data of a valid pong, if it has any, to the user of the heartbeat. */
-    public void readPongData(Host host, ByteBuffer pong, int at, int length) {
+    public void readPongData(PeerHost host, ByteBuffer pong, int at, int length) {
         if (length == Ping.LENGTH_WITH_DATA && user != null && isEnabled()) {
             host.pongDataReceived();
             user.readPong(host.id, Ping.nanoTime(pong, at), pong, at + Ping.LENGTH);
@@ -216,7 +216,7 @@ public final class ConnectivityMonitor implements Connectivity {
     }
 
     /** Stores a valid report. */
-    public void reportReceived(Host host, ByteBuffer packet, int at, int length) {
+    public void reportReceived(PeerHost host, ByteBuffer packet, int at, int length) {
         boolean hasRestarted = reports.store(
                 host,
                 Report.sender(packet, at),
@@ -232,7 +232,7 @@ public final class ConnectivityMonitor implements Connectivity {
     }
 
     /** Forgets the reports of a peer's earlier process, and sends the new process a complete report. */
-    public void peerRestarted(Host host) {
+    public void peerRestarted(PeerHost host) {
         reports.forget(host.id);
         reporter.forget(host);
     }
@@ -263,7 +263,7 @@ public final class ConnectivityMonitor implements Connectivity {
 
     /** Pings the peers that a planned change has cut off, because their links may just have been reopened. */
     public void linksReopened() {
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             if (isEnabled() && host.plannedOutage.isActive()) {
                 prober.probe(host, loop.nanoTime(), 0);
                 wake();
@@ -272,11 +272,11 @@ public final class ConnectivityMonitor implements Connectivity {
     }
 
     /** Forgets a host that has been removed from the table. */
-    public void hostRemoved(Host removed) {
+    public void hostRemoved(PeerHost removed) {
         reports.remove(removed.id);
         reporter.forget(removed);
         router.stopRelaying(removed);
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             if (host.relay.via() == removed) {
                 router.stopRelaying(host);
             }
@@ -313,7 +313,7 @@ public final class ConnectivityMonitor implements Connectivity {
         long now = loop.nanoTime();
         long gapNanos = now - requestNanos < REQUEST_NANOS ? prober.roundNanos() : TICK_NANOS;
         requestNanos = now;
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             prober.checkLargePackets(host, now);
             prober.probe(host, now, gapNanos);
             router.probe(host, now, gapNanos);
@@ -323,13 +323,13 @@ public final class ConnectivityMonitor implements Connectivity {
 
     @Override
     public boolean isCapable(int hostId) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         return host != null && host.isCapable();
     }
 
     @Override
     public PeerKind kind(int hostId) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         return host == null ? PeerKind.UNKNOWN : host.kind();
     }
 
@@ -341,13 +341,13 @@ public final class ConnectivityMonitor implements Connectivity {
 
     @Override
     public boolean hasHeartbeatUser(int hostId) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         return host != null && host.exchangesPongData();
     }
 
     @Override
     public void ping(int hostId) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         if (host == null || !isEnabled()) {
             return;
         }
@@ -360,19 +360,19 @@ public final class ConnectivityMonitor implements Connectivity {
 
     @Override
     public Route route(int hostId) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         return host == null ? Route.NONE : host.route();
     }
 
     @Override
     public long unansweredNanos(int hostId) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         return host == null ? 0 : host.silence.runningNanos(checkedTime());
     }
 
     @Override
     public long unansweredWallNanos(int hostId) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         return host == null ? 0 : host.silence.wallNanos(loop.nanoTime());
     }
 
@@ -401,7 +401,7 @@ public final class ConnectivityMonitor implements Connectivity {
     }
 
     private @Nullable PingHistory pingsOf(int hostId) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         return host == null ? null : host.routePings();
     }
 
@@ -412,7 +412,7 @@ public final class ConnectivityMonitor implements Connectivity {
 
     @Override
     public long sincePlannedOutageNanos(int hostId) {
-        Host host = hosts.find(hostId);
+        PeerHost host = hosts.find(hostId);
         return host == null ? Long.MAX_VALUE : host.plannedOutage.sinceNanos(loop.nanoTime());
     }
 

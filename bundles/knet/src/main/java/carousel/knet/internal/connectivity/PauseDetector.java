@@ -1,7 +1,7 @@
 package carousel.knet.internal.connectivity;
 
 import carousel.api.knet.HeartbeatUser;
-import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 
 /** Detects that this node's event loop did not run, so that its peers are not blamed for the silence. */
@@ -53,7 +53,7 @@ final class PauseDetector {
             count++;
             lastPauseNanos = gapNanos - HeartbeatUser.HEARTBEAT_NANOS;
             lastEndNanos = now;
-            for (Host host : hosts.all()) {
+            for (PeerHost host : hosts.all()) {
                 host.silence.paused(now, gapNanos); // Use the whole gap, as the pause may have lasted that long.
             }
         }

@@ -5,7 +5,7 @@ import carousel.api.knet.PathState;
 import carousel.api.knet.PeerKind;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
-import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.wire.Report;
 import java.nio.ByteBuffer;
@@ -64,9 +64,9 @@ final class PeerReports {
      * @param backlogNanos how long the report may have waited for this node
      * @return whether the peer has restarted since its previous report
      */
-    boolean store(Host observer, Report.Sender sender, List<Report.Entry> entries, long now, long backlogNanos) {
+    boolean store(PeerHost observer, Report.Sender sender, List<Report.Entry> entries, long now, long backlogNanos) {
         Row row = rows.get(observer.id);
-        if (row != null && Host.isOvertaken(sender.timeNanos(), row.sender.timeNanos())) {
+        if (row != null && PeerHost.isOvertaken(sender.timeNanos(), row.sender.timeNanos())) {
             return false;
         }
         boolean hasRestarted = row != null && row.sender.startNanos() != sender.startNanos();

@@ -10,7 +10,7 @@ import carousel.api.knet.PathReport;
 import carousel.api.knet.PathState;
 import carousel.api.knet.PeerReport;
 import carousel.knet.internal.link.ControlSender;
-import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.PingHistory;
@@ -70,7 +70,7 @@ final class Reporter {
     private final HostTable hosts;
     private final ControlSender control;
     private final PauseDetector pauses;
-    private final IdentityHashMap<Host, Progress> progressByHost = new IdentityHashMap<>();
+    private final IdentityHashMap<PeerHost, Progress> progressByHost = new IdentityHashMap<>();
     private final ByteBuffer packet = ByteBuffer.allocate(Report.MAX_BYTES);
     private ConnectivitySettings settings = ConnectivitySettings.OFF;
     private ByteBuffer note = ByteBuffer.allocate(0);
@@ -110,14 +110,14 @@ final class Reporter {
 
     /** Sends reports without entries to all capable peers. */
     void repeatNote(int copies, long now) {
-        List<Host> targets = Arrays.stream(hosts.all()).filter(Host::isCapable).toList();
+        List<PeerHost> targets = Arrays.stream(hosts.all()).filter(PeerHost::isCapable).toList();
         for (int i = 0; i < copies; i++) {
             send(targets, List.of(), now);
         }
     }
 
     /** Forgets which reports were sent to a host, because the host has restarted or was removed. */
-    void forget(Host host) {
+    void forget(PeerHost host) {
         progressByHost.remove(host);
     }
 
@@ -127,7 +127,7 @@ final class Reporter {
      *
      * @param isWatched whether the host is silent. The start and the end of a silence are changes too
      */
-    void observe(Host host, long now, boolean isWatched) {
+    void observe(PeerHost host, long now, boolean isWatched) {
         Progress progress = progressOf(host);
         long fingerprint = fingerprint(host, now);
         if (isWatched != progress.wasWatched || fingerprint != progress.fingerprint) {
@@ -159,7 +159,7 @@ final class Reporter {
      * @param evictionNanos the shortest silence for which the ring evicts a member
      * @return the time until the immediate report is due, or {@link Long#MAX_VALUE} if that time has passed
      */
-    long repeatSilence(Host host, long now, long roundNanos, long evictionNanos) {
+    long repeatSilence(PeerHost host, long now, long roundNanos, long evictionNanos) {
         Progress progress = progressOf(host);
         long tokenNanos = MILLISECONDS.toNanos(settings.tokenMillis());
         long silenceNanos = host.silence.runningNanos(now);
@@ -189,7 +189,7 @@ final class Reporter {
     }
 
     private boolean isPending() {
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             Progress progress = progressOf(host);
             if (progress.entryRepetitions > 0 || progress.fullRepetitions > 0) {
                 return true;
@@ -200,9 +200,9 @@ final class Reporter {
 
     private void sendPending(long now) {
         List<Report.Entry> changed = new ArrayList<>();
-        List<Host> needAll = new ArrayList<>();
-        List<Host> needChanges = new ArrayList<>();
-        for (Host host : hosts.all()) {
+        List<PeerHost> needAll = new ArrayList<>();
+        List<PeerHost> needChanges = new ArrayList<>();
+        for (PeerHost host : hosts.all()) {
             Progress progress = progressOf(host);
             if (progress.entryRepetitions > 0) {
                 progress.entryRepetitions--;
@@ -226,7 +226,7 @@ final class Reporter {
         senderRepetitions = Math.max(0, senderRepetitions - 1);
     }
 
-    private void send(List<Host> targets, List<Report.Entry> entries, long now) {
+    private void send(List<PeerHost> targets, List<Report.Entry> entries, long now) {
         Report.Sender sender = sender(now);
         int next = 0;
         do {
@@ -235,7 +235,7 @@ final class Reporter {
                 next++;
             }
             packet.flip();
-            for (Host target : targets) {
+            for (PeerHost target : targets) {
                 control.report(target, packet);
             }
         } while (next < entries.size() && !targets.isEmpty());
@@ -248,7 +248,7 @@ final class Reporter {
 
     private List<Report.Entry> allEntries(long now) {
         List<Report.Entry> entries = new ArrayList<>();
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             entries.add(entry(host, now));
         }
         return entries;
@@ -266,7 +266,7 @@ final class Reporter {
                 note);
     }
 
-    private static Report.Entry entry(Host host, long now) {
+    private static Report.Entry entry(PeerHost host, long now) {
         List<PathReport> links = new ArrayList<>();
         for (Link link : host.links()) {
             links.add(new PathReport(
@@ -288,7 +288,7 @@ final class Reporter {
         return new Report.Entry(peer, canRelayTo(host, now));
     }
 
-    private static boolean canRelayTo(Host host, long now) {
+    private static boolean canRelayTo(PeerHost host, long now) {
         Link link = host.active(0);
         return host.isCapable() && link != null && link.canTakeOver(now);
     }
@@ -298,7 +298,7 @@ final class Reporter {
      * detect a change without allocating.
      */
     @SuppressWarnings("EnumOrdinal") // the ordinals are neither stored nor sent
-    private static long fingerprint(Host host, long now) {
+    private static long fingerprint(PeerHost host, long now) {
         long bits = (long) host.relayId() << 6
                 | host.kind().ordinal() << 4
                 | host.route().ordinal() << 2;
@@ -313,7 +313,7 @@ final class Reporter {
         return bits;
     }
 
-    private Progress progressOf(Host host) {
+    private Progress progressOf(PeerHost host) {
         Progress progress = progressByHost.get(host);
         if (progress == null) {
             progress = new Progress();

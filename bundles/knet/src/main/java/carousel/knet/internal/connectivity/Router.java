@@ -1,7 +1,7 @@
 package carousel.knet.internal.connectivity;
 
 import carousel.knet.internal.link.ControlSender;
-import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
@@ -34,9 +34,9 @@ final class Router {
     private final LinkStates linkStates;
     private final ControlSender control;
     private final PeerReports reports;
-    private final Prober prober;
+    private final PathProber prober;
 
-    Router(HostTable hosts, LinkStates linkStates, ControlSender control, PeerReports reports, Prober prober) {
+    Router(HostTable hosts, LinkStates linkStates, ControlSender control, PeerReports reports, PathProber prober) {
         this.hosts = hosts;
         this.linkStates = linkStates;
         this.control = control;
@@ -50,7 +50,7 @@ final class Router {
      * @param watchNanos how long the search for a relay runs at full rate, and how long a failed relay is kept
      * @return whether the host needs another tick
      */
-    boolean tick(Host host, long now, long watchNanos) {
+    boolean tick(PeerHost host, long now, long watchNanos) {
         updateLinks(host, now);
         RelayPath relay = host.relay;
         if (hasHealthyLink(host, now) || !host.hasLinkSwitchedOn() || (!relay.isInUse() && hasLinkComingUp(host))) {
@@ -61,7 +61,7 @@ final class Router {
         pings.update(now);
         Link firstHop = relay.firstHop();
         if (firstHop != null && (relay.isInUse() ? !pings.isFailing(now) : !pings.isOverdue(now))) {
-            if (pings.isIdleFor(now, pings.isSuspect() ? Prober.MIN_PING_GAP_NANOS : SLOW_INTERVAL_NANOS)) {
+            if (pings.isIdleFor(now, pings.isSuspect() ? PathProber.MIN_PING_GAP_NANOS : SLOW_INTERVAL_NANOS)) {
                 control.pingThrough(firstHop, host, now, true);
             }
             return pings.isSuspect();
@@ -74,7 +74,7 @@ final class Router {
         boolean isRecent = searchedNanos < watchNanos;
         if (!isRecent && relay.isInUse()) {
             stopRelaying(host);
-        } else if (relay.startRound(now, isRecent ? Prober.MIN_PING_GAP_NANOS : SLOW_INTERVAL_NANOS)) {
+        } else if (relay.startRound(now, isRecent ? PathProber.MIN_PING_GAP_NANOS : SLOW_INTERVAL_NANOS)) {
             if (firstHop != null && relay.isInUse()) {
                 control.pingThrough(firstHop, host, now, true);
             }
@@ -86,7 +86,7 @@ final class Router {
     }
 
     /** Pings a host through its relay, if it has one and was not pinged within {@code gapNanos}. */
-    void probe(Host host, long now, long gapNanos) {
+    void probe(PeerHost host, long now, long gapNanos) {
         Link firstHop = host.relay.firstHop();
         if (firstHop != null && host.relay.pings().isIdleFor(now, gapNanos)) {
             control.pingThrough(firstHop, host, now, true);
@@ -97,14 +97,14 @@ final class Router {
      * Handles a host's pong that the node {@code via} has relayed. After two timely pongs in a row, that node is used
      * as the relay to the host.
      */
-    void pongReceived(Host host, Host via, long now, long pingNanos, long backlogNanos) {
+    void pongReceived(PeerHost host, PeerHost via, long now, long pingNanos, long backlogNanos) {
         RelayPath relay = host.relay;
         Link firstHop = via.active(0);
         if (!host.pongReceived(relay.pings(), now, pingNanos, backlogNanos) || firstHop == null) {
             return;
         }
         host.markCapable();
-        Host before = relay.isInUse() ? relay.via() : null;
+        PeerHost before = relay.isInUse() ? relay.via() : null;
         if (relay.isSearching() && now - pingNanos <= relay.pings().timeoutNanos()) {
             relay.found(via);
             control.pingThrough(firstHop, host, now, true);
@@ -137,7 +137,7 @@ final class Router {
     }
 
     /** Stops using a relay for a host and stops avoiding its failing links. Links are then selected as in libknet. */
-    void reset(Host host) {
+    void reset(PeerHost host) {
         for (Link link : host.links()) {
             link.isAvoided = false;
             link.isClosedByPeer = false;
@@ -149,7 +149,7 @@ final class Router {
         }
     }
 
-    void stopRelaying(Host host) {
+    void stopRelaying(PeerHost host) {
         boolean wasInUse = host.relay.isInUse();
         host.relay.clear();
         if (wasInUse) {
@@ -158,7 +158,7 @@ final class Router {
         }
     }
 
-    private void updateLinks(Host host, long now) {
+    private void updateLinks(PeerHost host, long now) {
         for (Link link : host.links()) {
             if (!link.isUsable()) {
                 continue;
@@ -200,7 +200,7 @@ final class Router {
         return false;
     }
 
-    private static boolean hasHealthyLink(Host host, long now) {
+    private static boolean hasHealthyLink(PeerHost host, long now) {
         for (Link link : host.links()) {
             if (link.isUsable() && !link.isAvoided && !link.isFailing(now)) {
                 return true;
@@ -209,7 +209,7 @@ final class Router {
         return false;
     }
 
-    private static boolean hasLinkComingUp(Host host) {
+    private static boolean hasLinkComingUp(PeerHost host) {
         for (Link link : host.links()) {
             if (!link.isConnected() && link.heartbeat.hasPong() && link.pings.unansweredCount() <= 1) {
                 return true;
@@ -223,11 +223,11 @@ final class Router {
      *
      * @param acceptsLoss whether links with less than {@link #LOSSY_RELAY_PERCENT} loss are tried too
      */
-    private boolean pingCandidates(Host host, long now, boolean acceptsLoss) {
-        Host[] all = hosts.all();
+    private boolean pingCandidates(PeerHost host, long now, boolean acceptsLoss) {
+        PeerHost[] all = hosts.all();
         int sent = 0;
         for (int tried = 0; tried < all.length && sent < CANDIDATES_PER_TICK; tried++) {
-            Host candidate = all[host.relay.nextCandidate(all.length)];
+            PeerHost candidate = all[host.relay.nextCandidate(all.length)];
             Link firstHop = candidate.active(0);
             if (candidate != host
                     && candidate.isCapable()

@@ -1,7 +1,7 @@
 /**
  * Carousel's additions to knet, which {@code docs/protocol/knet-connectivity.md} specifies.
  *
- * <p>{@code ConnectivityMonitor} drives the parts: {@code Prober} pings suspect links, {@code Router} moves traffic to
+ * <p>{@code ConnectivityMonitor} drives the parts: {@code PathProber} pings suspect links, {@code Router} moves traffic to
  * another link or a relay, {@code Reporter} sends this node's measurements, and {@code PeerReports} stores those of the
  * peers.
  */

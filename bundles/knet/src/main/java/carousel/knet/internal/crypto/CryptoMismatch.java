@@ -1,7 +1,7 @@
 package carousel.knet.internal.crypto;
 
 import carousel.api.loop.EventLoop;
-import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.wire.Header;
@@ -43,7 +43,7 @@ public final class CryptoMismatch {
 
     /** Handles a packet that looks encrypted, although this node does not use encryption. */
     public void unreadable(InetSocketAddress source) {
-        Host host = unreachableHostAt(source);
+        PeerHost host = unreachableHostAt(source);
         if (host != null && record(host)) {
             logger.warn(
                     "rx: host: {} seems to encrypt its packets, and this node does not (source address {}){}"
@@ -56,7 +56,7 @@ public final class CryptoMismatch {
 
     /** Handles a packet that no key decrypts. It may be unencrypted. */
     public void notAuthentic(ByteBuffer packet, InetSocketAddress source) {
-        Host host = unreachableHostAt(source);
+        PeerHost host = unreachableHostAt(source);
         if (host == null || !isUnencrypted(packet, host)) {
             otherKey(source);
         } else if (record(host)) {
@@ -70,7 +70,7 @@ public final class CryptoMismatch {
 
     /** Records a connection that a transport has rejected and logged because the peer has a different key. */
     public void connectionRejected(InetSocketAddress peer) {
-        Host host = unreachableHostAt(peer);
+        PeerHost host = unreachableHostAt(peer);
         if (host != null) {
             host.keyMismatch(loop.nanoTime());
         }
@@ -78,7 +78,7 @@ public final class CryptoMismatch {
 
     /** Handles a packet with a different key, cipher or hash. */
     public void otherKey(InetSocketAddress source) {
-        Host host = unreachableHostAt(source);
+        PeerHost host = unreachableHostAt(source);
         if (host != null && record(host)) {
             logger.warn(
                     "rx: Cannot decrypt or authenticate packets from {} (host {}): it has a different key, cipher or"
@@ -100,7 +100,7 @@ public final class CryptoMismatch {
      * Returns whether a packet is an unprotected ping from the host. A ping that is unencrypted but has an HMAC is
      * longer, so the length check excludes it.
      */
-    private static boolean isUnencrypted(ByteBuffer packet, Host host) {
+    private static boolean isUnencrypted(ByteBuffer packet, PeerHost host) {
         packet.order(ByteOrder.BIG_ENDIAN);
         int at = packet.position();
         return packet.remaining() == Ping.LENGTH
@@ -112,8 +112,8 @@ public final class CryptoMismatch {
      * Returns the unreachable peer with this address, or null. A reachable peer has the right key, so its bad packets
      * were damaged or sent during a key change.
      */
-    private @Nullable Host unreachableHostAt(InetSocketAddress source) {
-        for (Host host : hosts.all()) {
+    private @Nullable PeerHost unreachableHostAt(InetSocketAddress source) {
+        for (PeerHost host : hosts.all()) {
             if (!host.isReachable() && host.linkFrom(source.getAddress()) != null) {
                 return host;
             }
@@ -122,7 +122,7 @@ public final class CryptoMismatch {
     }
 
     private boolean isListed(InetSocketAddress source) {
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             if (host.linkFrom(source.getAddress()) != null) {
                 return true;
             }
@@ -131,7 +131,7 @@ public final class CryptoMismatch {
     }
 
     /** Records the mismatch for the connectivity reports, and returns whether to log it. */
-    private boolean record(Host host) {
+    private boolean record(PeerHost host) {
         host.keyMismatch(loop.nanoTime());
         return takeLine(host.id);
     }

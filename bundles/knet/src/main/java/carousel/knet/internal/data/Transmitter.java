@@ -7,7 +7,7 @@ import carousel.knet.internal.HandleCounters;
 import carousel.knet.internal.compression.Compression;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.link.ControlSender;
-import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
@@ -60,7 +60,7 @@ public final class Transmitter {
     }
 
     public void broadcast(ByteBuffer message, int channel) {
-        Host[] all = hosts.all();
+        PeerHost[] all = hosts.all();
         if (!linkStates.isAnyReachable()) {
             // No sequence number is consumed while no host is reachable (knet-wire 2.1).
             if (all.length > 0) {
@@ -70,14 +70,14 @@ public final class Transmitter {
         }
         ByteBuffer payload = prepare(message, true, channel, canAllReceive(all, compression.transmitModelNumber()));
         if (payload != null) {
-            for (Host host : all) {
+            for (PeerHost host : all) {
                 transmit(host, payload, true, channel);
             }
         }
     }
 
-    private static boolean canAllReceive(Host[] all, int model) {
-        for (Host host : all) {
+    private static boolean canAllReceive(PeerHost[] all, int model) {
+        for (PeerHost host : all) {
             if (host.isReachable() && !host.canReceive(model)) {
                 return false;
             }
@@ -85,7 +85,7 @@ public final class Transmitter {
         return true;
     }
 
-    public void unicast(Host host, ByteBuffer message, int channel) {
+    public void unicast(PeerHost host, ByteBuffer message, int channel) {
         if (!host.isReachable()) {
             counters.drop(DropReason.NO_ROUTE);
             return;
@@ -123,7 +123,7 @@ public final class Transmitter {
         return written ? payload : null;
     }
 
-    private void transmit(Host host, ByteBuffer payload, boolean broadcast, int channel) {
+    private void transmit(PeerHost host, ByteBuffer payload, boolean broadcast, int channel) {
         if (host.activeCount() == 0) {
             if (host.relay.isInUse()) {
                 relay(host, payload, broadcast, channel);
@@ -148,7 +148,7 @@ public final class Transmitter {
     /**
      * Sends a message through a third node. Fragments have the safe minimum size, as the second hop's MTU is unknown.
      */
-    private void relay(Host host, ByteBuffer payload, boolean broadcast, int channel) {
+    private void relay(PeerHost host, ByteBuffer payload, boolean broadcast, int channel) {
         Link firstHop = host.relay.firstHop();
         if (firstHop == null) {
             counters.drop(DropReason.NO_ROUTE);

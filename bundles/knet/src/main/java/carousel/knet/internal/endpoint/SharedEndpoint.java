@@ -10,7 +10,7 @@ import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
 import carousel.knet.internal.crypto.CryptoSlots;
-import carousel.knet.internal.data.Receiver;
+import carousel.knet.internal.data.PacketReceiver;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkEndpoint;
 import carousel.knet.internal.link.LinkStates;
@@ -36,7 +36,7 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
     private static final long POLL_INTERVAL_NANOS = 1_000_000_000L;
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
-    private final Receiver receiver;
+    private final PacketReceiver receiver;
     private final LinkStates linkStates;
     private final CryptoSlots crypto;
     private final EventLoop loop;
@@ -60,7 +60,7 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
 
     SharedEndpoint(
             EventLoop loop,
-            Receiver receiver,
+            PacketReceiver receiver,
             LinkStates linkStates,
             CryptoSlots crypto,
             String transport,

@@ -79,13 +79,13 @@ public final class ControlSender {
 
     /** Pings every reachable peer, so that it learns promptly whether this node supports reports and relaying. */
     public void pingReachableHosts() {
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             pingOnRoute(host);
         }
     }
 
     /** Pings a host on the route that its data takes. The ping replaces the next regular one of the link. */
-    public void pingOnRoute(Host host) {
+    public void pingOnRoute(PeerHost host) {
         long now = loop.nanoTime();
         Link link = host.active(0);
         Link firstHop = host.relay.firstHop();
@@ -98,7 +98,7 @@ public final class ControlSender {
     }
 
     /** Pings a host through the node at the other end of a link. */
-    public void pingThrough(Link firstHop, Host target, long now, boolean timed) {
+    public void pingThrough(Link firstHop, PeerHost target, long now, boolean timed) {
         target.pingSent(null, now);
         putPing(Relay.HEADER_BYTES, 0, now, timed);
         sendThrough(firstHop, target, firstHop.counters.otherControl);
@@ -116,7 +116,7 @@ public final class ControlSender {
     }
 
     /** Responds to a relayed ping through the node at the other end of a link. */
-    public void pongThrough(Link firstHop, Host target, ByteBuffer ping, int at, long backlogNanos) {
+    public void pongThrough(Link firstHop, PeerHost target, ByteBuffer ping, int at, long backlogNanos) {
         copy(Relay.HEADER_BYTES, ping, at, Ping.LENGTH);
         Ping.putResponder(plain, Relay.HEADER_BYTES, backlogNanos);
         Header.convertToResponse(plain, Relay.HEADER_BYTES, Header.TYPE_PONG, nodeId);
@@ -134,7 +134,7 @@ public final class ControlSender {
     }
 
     /** Sends the report between position and limit over the route to a host. The buffer is not modified. */
-    public void report(Host target, ByteBuffer report) {
+    public void report(PeerHost target, ByteBuffer report) {
         Link firstHop = target.route() == Route.RELAYED ? target.relay.firstHop() : null;
         Link link = target.bestLink();
         if (firstHop != null) {
@@ -160,7 +160,7 @@ public final class ControlSender {
         probe(link, LargePacketCheck.SIZE_MARK, Data.HEADER_BYTES + dataMtuBytes);
     }
 
-    private void sendThrough(Link link, Host target, TrafficCounter counter) {
+    private void sendThrough(Link link, PeerHost target, TrafficCounter counter) {
         Relay.put(plain, 0, nodeId, target.id);
         send(link, plain, encrypted, counter);
     }
@@ -175,7 +175,7 @@ public final class ControlSender {
      * Sends an extra ("untimed") ping on every enabled link. This precedes every 8191st data packet (knet-wire 2.4).
      */
     public void pingAllUntimed() {
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             for (Link link : host.links()) {
                 if (link.isEnabled()) {
                     ping(link, false);
@@ -198,7 +198,7 @@ public final class ControlSender {
         send(link, plain, encrypted, link.counters.pong);
     }
 
-    private void appendPongData(Host target, ByteBuffer ping, int at) {
+    private void appendPongData(PeerHost target, ByteBuffer ping, int at) {
         if (isCapable && user != null && Ping.acceptsPongData(ping, at)) {
             int end = plain.limit();
             user.writePong(target.id, plain.limit(end + HeartbeatUser.DATA_BYTES), end);

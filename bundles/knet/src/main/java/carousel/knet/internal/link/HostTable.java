@@ -9,23 +9,23 @@ public final class HostTable {
 
     private static final int PAGE_SIZE = 256;
 
-    private final @Nullable Host[] @Nullable [] pages = new @Nullable Host[PAGE_SIZE] @Nullable [];
+    private final @Nullable PeerHost[] @Nullable [] pages = new @Nullable PeerHost[PAGE_SIZE] @Nullable [];
 
     /** Copied on every change, so that callbacks can add or remove hosts during an iteration. */
-    private Host[] all = new Host[0];
+    private PeerHost[] all = new PeerHost[0];
 
-    public @Nullable Host get(int id) {
-        @Nullable Host[] page = pages[id >> 8];
+    public @Nullable PeerHost get(int id) {
+        @Nullable PeerHost[] page = pages[id >> 8];
         return page == null ? null : page[id & 0xff];
     }
 
     /** Returns the host with this id, or null. Unlike {@link #get}, it accepts an id that is out of range. */
-    public @Nullable Host find(int id) {
+    public @Nullable PeerHost find(int id) {
         return id < 0 || id > MAX_HOST_ID ? null : get(id);
     }
 
     /** Returns a snapshot of all hosts in id order. The caller must not modify the array. */
-    public Host[] all() {
+    public PeerHost[] all() {
         return all;
     }
 
@@ -33,10 +33,10 @@ public final class HostTable {
         return Arrays.stream(all).anyMatch(host -> host.isReachable() && !host.isCarousel());
     }
 
-    public void add(Host host) {
-        @Nullable Host[] page = pages[host.id >> 8];
+    public void add(PeerHost host) {
+        @Nullable PeerHost[] page = pages[host.id >> 8];
         if (page == null) {
-            page = new @Nullable Host[PAGE_SIZE];
+            page = new @Nullable PeerHost[PAGE_SIZE];
             pages[host.id >> 8] = page;
         }
         page[host.id & 0xff] = host;
@@ -44,17 +44,17 @@ public final class HostTable {
         while (index < all.length && all[index].id < host.id) {
             index++;
         }
-        Host[] grown = Arrays.copyOf(all, all.length + 1);
+        PeerHost[] grown = Arrays.copyOf(all, all.length + 1);
         System.arraycopy(all, index, grown, index + 1, all.length - index);
         grown[index] = host;
         all = grown;
     }
 
-    public void remove(Host host) {
-        @Nullable Host[] page = pages[host.id >> 8];
+    public void remove(PeerHost host) {
+        @Nullable PeerHost[] page = pages[host.id >> 8];
         if (page != null) {
             page[host.id & 0xff] = null;
         }
-        all = Arrays.stream(all).filter(other -> other != host).toArray(Host[]::new);
+        all = Arrays.stream(all).filter(other -> other != host).toArray(PeerHost[]::new);
     }
 }

@@ -28,7 +28,7 @@ public final class Link {
     /** The overhead of UDP, assumed until a transport reports its own. */
     private static final int ASSUMED_TRANSPORT_OVERHEAD_BYTES = 8;
 
-    public final Host host;
+    public final PeerHost host;
     public final int number;
     public final PathMtuDiscovery pathMtu;
     public final LinkCounters counters = new LinkCounters();
@@ -69,7 +69,7 @@ public final class Link {
      */
     private boolean isPeerNew;
 
-    public Link(Host host, LinkSettings settings, PathMtuDiscovery pathMtu, CryptoOverhead overhead) {
+    public Link(PeerHost host, LinkSettings settings, PathMtuDiscovery pathMtu, CryptoOverhead overhead) {
         this.host = host;
         this.number = settings.linkNumber();
         this.settings = settings;

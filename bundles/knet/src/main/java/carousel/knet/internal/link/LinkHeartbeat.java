@@ -5,7 +5,7 @@ import carousel.api.knet.LinkSettings;
 
 /**
  * The heartbeat state of one link: when the next ping is due, the latency, and the timeout after which the link is down
- * (knet-wire 4.2, 4.3). {@link Heartbeat} and {@code Receiver} use it.
+ * (knet-wire 4.2, 4.3). {@link HeartbeatTimer} and {@code PacketReceiver} use it.
  */
 public final class LinkHeartbeat {
     /** The initial timeout multiplier of a link that comes up. It decreases by one each second, down to 1. */

@@ -117,7 +117,7 @@ public final class LinkStates {
 
     /** Restarts path MTU discovery on all links, because the encryption or the discovery settings have changed. */
     public void rediscoverMtus() {
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             for (Link link : host.links()) {
                 link.resetMtu(crypto.overhead());
                 restartMtuDiscovery(link);
@@ -128,7 +128,7 @@ public final class LinkStates {
     }
 
     /** Selects a host's active links again after a link or the relay was taken into or out of use. */
-    public void routeChanged(Host host) {
+    public void routeChanged(PeerHost host) {
         selectActiveLinks(host, false);
     }
 
@@ -156,7 +156,7 @@ public final class LinkStates {
     }
 
     /** Selects a host's active links again after one became usable or unusable, and notifies the listener. */
-    public void usableLinksChanged(Host host) {
+    public void usableLinksChanged(PeerHost host) {
         selectActiveLinks(host, true);
     }
 
@@ -164,7 +164,7 @@ public final class LinkStates {
      * Selects a host's active links. Like libknet, it logs the best link after every link change, even if that link is
      * the same.
      */
-    private void selectActiveLinks(Host host, boolean linksChanged) {
+    private void selectActiveLinks(PeerHost host, boolean linksChanged) {
         boolean reachableBefore = host.wasReachable;
         Link bestBefore = host.active(0);
         LinkPolicy policy = settings.get().policy();
@@ -220,7 +220,7 @@ public final class LinkStates {
 
     private void updateDataMtu() {
         int smallest = Integer.MAX_VALUE;
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             for (Link link : host.links()) {
                 if (link.isUsable()) {
                     smallest = Math.min(smallest, link.mtu.effectiveDataMtuBytes(crypto.overhead()));

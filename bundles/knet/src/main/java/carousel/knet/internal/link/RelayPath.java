@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** The path to one peer through a third node (knet-connectivity 6). */
 public final class RelayPath {
     private PingHistory pings = new PingHistory();
-    private @Nullable Host via;
+    private @Nullable PeerHost via;
     private boolean isInUse;
     private boolean isSearching;
     private long searchStartNanos;
@@ -18,7 +18,7 @@ public final class RelayPath {
     }
 
     /** Returns the node that last forwarded a response, or null. */
-    public @Nullable Host via() {
+    public @Nullable PeerHost via() {
         return via;
     }
 
@@ -62,7 +62,7 @@ public final class RelayPath {
     }
 
     /** Ends the search for a relay, and selects the given node, which has forwarded a pong. */
-    public void found(Host relay) {
+    public void found(PeerHost relay) {
         via = relay;
         isSearching = false;
     }

@@ -10,7 +10,7 @@ import carousel.knet.internal.connectivity.ConnectivityMonitor;
 /**
  * Periodically pings the links, marks unresponsive links as down (knet-wire 4.1, 4.2) and triggers path MTU discovery.
  */
-public final class Heartbeat {
+public final class HeartbeatTimer {
     /** The heartbeat period, as in libknet. Ping intervals are rounded up to a multiple of it. */
     private static final long TICK_NANOS = HeartbeatUser.HEARTBEAT_NANOS;
 
@@ -25,7 +25,7 @@ public final class Heartbeat {
     private final LoopTimer timer;
     private int ticksToAdjustment = TICKS_PER_ADJUSTMENT;
 
-    public Heartbeat(
+    public HeartbeatTimer(
             EventLoop loop,
             HostTable hosts,
             LinkStates linkStates,
@@ -67,7 +67,7 @@ public final class Heartbeat {
         }
         monitor.beforeHeartbeat();
         long now = loop.nanoTime();
-        for (Host host : hosts.all()) {
+        for (PeerHost host : hosts.all()) {
             host.countHeartbeat();
             boolean canPing = false;
             for (Link link : host.links()) {

@@ -3,7 +3,7 @@ package carousel.knet.internal.connectivity;
 import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.PeerKind;
 import carousel.knet.internal.link.ControlSender;
-import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.LargePacketCheck;
 import carousel.knet.internal.link.Link;
@@ -12,7 +12,7 @@ import carousel.knet.internal.link.PingHistory;
 import java.util.concurrent.TimeUnit;
 
 /** Sends additional pings and full-size probes on links that may have failed (knet-connectivity 3, 7). */
-final class Prober {
+final class PathProber {
     /** A periodic probe skips a path that was pinged within this time for any other reason. */
     static final long MIN_PING_GAP_NANOS = ConnectivityMonitor.TICK_NANOS / 2;
 
@@ -27,7 +27,7 @@ final class Prober {
     private final ControlSender control;
     private long tokenNanos;
 
-    Prober(HostTable hosts, LinkStates linkStates, ControlSender control) {
+    PathProber(HostTable hosts, LinkStates linkStates, ControlSender control) {
         this.hosts = hosts;
         this.linkStates = linkStates;
         this.control = control;
@@ -47,7 +47,7 @@ final class Prober {
     }
 
     /** Pings each link to a host once, unless it was pinged within {@code gapNanos}. */
-    void probe(Host host, long now, long gapNanos) {
+    void probe(PeerHost host, long now, long gapNanos) {
         boolean canSend = false;
         for (Link link : host.links()) {
             if (link.isEnabled()) {
@@ -62,7 +62,7 @@ final class Prober {
     }
 
     /** Starts checking whether large packets are lost, on each of the host's links that currently carries data. */
-    void checkLargePackets(Host host, long now) {
+    void checkLargePackets(PeerHost host, long now) {
         for (int i = 0; i < host.activeCount(); i++) {
             Link link = host.active(i);
             if (link != null) {
@@ -77,7 +77,7 @@ final class Prober {
      * @param isWatched whether the host recently fell silent, in which case links that are down are pinged too
      * @return whether the host needs another tick
      */
-    boolean tick(Host host, long now, boolean isWatched) {
+    boolean tick(PeerHost host, long now, boolean isWatched) {
         boolean needsAlternative = isWatched;
         for (Link link : host.links()) {
             if (link.isEnabled()) {
@@ -115,7 +115,7 @@ final class Prober {
      * because those peers recover their links more slowly, and the ring would stall until they have. A short
      * planned outage is an exception, because both nodes are still in the ring.
      */
-    boolean mayRecoverQuickly(Host host, long now) {
+    boolean mayRecoverQuickly(PeerHost host, long now) {
         if (host.activeCount() > 0) {
             return false;
         }
@@ -125,7 +125,7 @@ final class Prober {
         if (!host.isCapable()) {
             return false;
         }
-        for (Host other : hosts.all()) {
+        for (PeerHost other : hosts.all()) {
             boolean isSlower = other.kind() == PeerKind.COROSYNC || other.kind() == PeerKind.OLDER_CAROUSEL;
             if (isSlower && other.silence.wallNanos(now) < STOPPED_NANOS) {
                 return false;

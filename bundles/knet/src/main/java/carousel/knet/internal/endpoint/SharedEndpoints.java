@@ -5,7 +5,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportProvider;
 import carousel.knet.internal.crypto.CryptoSlots;
-import carousel.knet.internal.data.Receiver;
+import carousel.knet.internal.data.PacketReceiver;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
 import java.util.ArrayList;
@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The open local addresses of a link manager. All links with the same address and transport share one endpoint. */
-public final class Endpoints {
+public final class SharedEndpoints {
     private final EventLoop loop;
-    private final Receiver receiver;
+    private final PacketReceiver receiver;
     private final LinkStates linkStates;
     private final CryptoSlots crypto;
     private final InterfaceNumbers interfaces;
@@ -29,9 +29,9 @@ public final class Endpoints {
     private List<TransportProvider> providers = List.of();
     private @Nullable LinkKeys keys;
 
-    public Endpoints(
+    public SharedEndpoints(
             EventLoop loop,
-            Receiver receiver,
+            PacketReceiver receiver,
             LinkStates linkStates,
             CryptoSlots crypto,
             InterfaceNumbers interfaces,

@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A peer node: its links, the links that currently carry data, and the receive state. */
-public final class Host {
+public final class PeerHost {
     /**
      * The number of heartbeats after the last data packet during which duplicates and delayed pings can still arrive:
      * the rest of the current heartbeat, plus a full one.
@@ -72,7 +72,7 @@ public final class Host {
 
     private int lastCompressModel;
 
-    public Host(int id, String name, ReassemblyPool pool, HandleCounters counters) {
+    public PeerHost(int id, String name, ReassemblyPool pool, HandleCounters counters) {
         this.id = id;
         this.name = name;
         this.reassembly = new Reassembly(pool, counters);
@@ -123,7 +123,7 @@ public final class Host {
 
     /** Returns the node that forwards the peer's data, or 0. */
     public int relayId() {
-        Host via = relay.via();
+        PeerHost via = relay.via();
         return via != null && route() == Route.RELAYED ? via.id : 0;
     }
 

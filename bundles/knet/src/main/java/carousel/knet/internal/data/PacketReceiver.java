@@ -12,7 +12,7 @@ import carousel.knet.internal.connectivity.ConnectivityMonitor;
 import carousel.knet.internal.crypto.CryptoMismatch;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.link.ControlSender;
-import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.LargePacketCheck;
 import carousel.knet.internal.link.Link;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Processes packets from the transports, with the checks in the order of knet-wire 3.1. No packet causes an exception.
  */
-public final class Receiver {
+public final class PacketReceiver {
     private static final int MIN_DECRYPTED_CAPACITY_BYTES = 2048;
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
@@ -51,14 +51,14 @@ public final class Receiver {
     private final ReassemblyPool pool;
     private final HandleCounters counters;
     private final KnetListener listener;
-    private final Channels channels;
+    private final OpenChannels channels;
     private final LogLimiter dropLog = LogLimiter.every(Duration.ofSeconds(1));
     private final LogLimiter rejectLog = LogLimiter.every(Duration.ofSeconds(1));
     private final CryptoMismatch mismatch;
     private final ConnectivityMonitor monitor;
     private ByteBuffer decrypted = ByteBuffer.allocate(0);
 
-    public Receiver(
+    public PacketReceiver(
             EventLoop loop,
             CurrentSettings settings,
             HostTable hosts,
@@ -69,7 +69,7 @@ public final class Receiver {
             ReassemblyPool pool,
             HandleCounters counters,
             KnetListener listener,
-            Channels channels,
+            OpenChannels channels,
             CryptoMismatch mismatch,
             ConnectivityMonitor monitor) {
         nodeId = settings.get().hostId();
@@ -118,7 +118,7 @@ public final class Receiver {
             reportUnreadable(source);
             return;
         }
-        Host host = hosts.get(Header.node(plain, at));
+        PeerHost host = hosts.get(Header.node(plain, at));
         if (host == null) {
             drop(DropReason.UNKNOWN_HOST, "unknown host", source);
             return;
@@ -145,7 +145,7 @@ public final class Receiver {
         }
     }
 
-    private void receivedControl(Host host, ByteBuffer packet, int at, int length, InetSocketAddress source) {
+    private void receivedControl(PeerHost host, ByteBuffer packet, int at, int length, InetSocketAddress source) {
         int linkNumber = Header.linkNumber(packet, at);
         Link link = linkNumber < Knet.MAX_LINKS ? host.link(linkNumber) : null;
         if (link == null || !link.isSwitchedOn()) {
@@ -209,7 +209,7 @@ public final class Receiver {
         monitor.pingReceived(link, now);
     }
 
-    private void applyPing(Host host, ByteBuffer packet, int at) {
+    private void applyPing(PeerHost host, ByteBuffer packet, int at) {
         boolean wasCapable = host.isCapable();
         boolean hasRestarted = host.pingReceived(
                 Ping.sequence(packet, at),
@@ -274,7 +274,7 @@ public final class Receiver {
         }
     }
 
-    private void receivedData(Host host, ByteBuffer packet, int at, int length, InetSocketAddress source) {
+    private void receivedData(PeerHost host, ByteBuffer packet, int at, int length, InetSocketAddress source) {
         Link link = host.linkFrom(source.getAddress());
         if (link == null) {
             drop(DropReason.UNKNOWN_LINK, "the source address matches no link", source);
@@ -320,7 +320,7 @@ public final class Receiver {
         }
         int inner = at + Relay.HEADER_BYTES;
         int innerLength = length - Relay.HEADER_BYTES;
-        Host origin = hosts.get(Header.node(packet, inner));
+        PeerHost origin = hosts.get(Header.node(packet, inner));
         if (origin == null || origin == link.host || !origin.hasLinkSwitchedOn()) {
             drop(DropReason.UNKNOWN_HOST, "relayed from an unknown or disabled host", source);
             return;
@@ -349,7 +349,7 @@ public final class Receiver {
     /** Forwards only packets that come directly from their origin, so that no packet can loop. */
     private void forward(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
         int inner = at + Relay.HEADER_BYTES;
-        Host target = hosts.get(Relay.target(packet, at));
+        PeerHost target = hosts.get(Relay.target(packet, at));
         Link secondHop = target != null && target != link.host && target.isCapable() ? target.active(0) : null;
         if (secondHop == null || Header.node(packet, inner) != link.host.id) {
             drop(DropReason.NO_ROUTE, "it cannot be relayed", source);
@@ -367,7 +367,7 @@ public final class Receiver {
         (isData ? link.counters.data : link.counters.otherControl).received(length);
     }
 
-    private void acceptData(Host host, ByteBuffer packet, int at, int length, InetSocketAddress source) {
+    private void acceptData(PeerHost host, ByteBuffer packet, int at, int length, InetSocketAddress source) {
         if (!host.isReachable()) {
             drop(DropReason.NOT_REACHABLE, "host not reachable yet", source);
             return;
@@ -388,7 +388,7 @@ public final class Receiver {
         }
     }
 
-    private void receivedFragment(Host host, ByteBuffer packet, int at, int length, InetSocketAddress source) {
+    private void receivedFragment(PeerHost host, ByteBuffer packet, int at, int length, InetSocketAddress source) {
         Reassembly reassembly = host.reassembly;
         int sequence = Data.sequence(packet, at);
         ReassemblyBuffer buffer = reassembly.find(sequence);
@@ -419,7 +419,7 @@ public final class Receiver {
     }
 
     private void deliver(
-            Host host, int sequence, int compressModel, int channel, ByteBuffer payload, InetSocketAddress source) {
+            PeerHost host, int sequence, int compressModel, int channel, ByteBuffer payload, InetSocketAddress source) {
         ByteBuffer message = payload;
         if (compressModel != Compression.NONE) {
             ByteBuffer decompressed = compression.decompress(compressModel, payload);
@@ -435,7 +435,7 @@ public final class Receiver {
             drop(DropReason.FILTERED, "not for this node", source);
             return;
         }
-        if ((channelListener == null && channel != Channels.RING) || !message.hasRemaining()) {
+        if ((channelListener == null && channel != OpenChannels.RING) || !message.hasRemaining()) {
             drop(DropReason.NO_CHANNEL, "the channel is not open", source);
             return;
         }

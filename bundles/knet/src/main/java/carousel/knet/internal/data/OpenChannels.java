@@ -5,7 +5,7 @@ import carousel.api.knet.Knet;
 import org.jspecify.annotations.Nullable;
 
 /** The open channels other than the ring's. */
-public final class Channels {
+public final class OpenChannels {
     /** The ring's channel. Corosync uses another channel only for its virtual network interface (nozzle). */
     public static final int RING = 0;
 
