@@ -74,7 +74,7 @@ final class UdpLinks implements Links {
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private final Map<InetAddress, Peer> peersByAddress = new HashMap<>();
     private boolean isOpenToAll;
-    private @Nullable Sockets sockets;
+    private @Nullable DatagramSockets sockets;
     private String problem = "";
     private boolean isClosed;
 
@@ -158,7 +158,7 @@ final class UdpLinks implements Links {
             deliverLocally(message);
         }
         InetSocketAddress group = addresses.group();
-        Sockets open = sockets;
+        DatagramSockets open = sockets;
         if (open == null) {
             return;
         }
@@ -174,7 +174,7 @@ final class UdpLinks implements Links {
         }
     }
 
-    private static void send(Sockets open, ByteBuffer message, Peer peer) {
+    private static void send(DatagramSockets open, ByteBuffer message, Peer peer) {
         InetSocketAddress address = peer.address;
         if (address != null) {
             open.send(message, address);
@@ -301,7 +301,7 @@ final class UdpLinks implements Links {
 
     private void closeSockets() {
         retry.cancel();
-        Sockets open = sockets;
+        DatagramSockets open = sockets;
         sockets = null;
         if (open != null) {
             open.close();

@@ -84,6 +84,6 @@ public final class UdpLinksComponent implements DirectLinksFactory {
          *
          * @throws IOException if an address cannot be used; the message begins with that address
          */
-        Sockets open(LinkAddresses addresses, Sockets.Receiver receiver) throws IOException;
+        DatagramSockets open(LinkAddresses addresses, DatagramSockets.Receiver receiver) throws IOException;
     }
 }

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The node's unicast socket and, if configured, its multicast or broadcast socket. A dedicated thread reads them. */
-final class UdpSockets implements Sockets {
+final class UdpSockets implements DatagramSockets {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int MAX_DATAGRAM_BYTES = 65_536;
 

@@ -31,7 +31,7 @@ class UdpLinksTest {
     private final List<String> sent = new ArrayList<>();
     private final List<String> received = new ArrayList<>();
     private Set<Integer> members = Set.of(1);
-    private Sockets.@Nullable Receiver network;
+    private DatagramSockets.@Nullable Receiver network;
     private @Nullable String openError;
 
     private static InetSocketAddress address(int node) {
@@ -58,12 +58,12 @@ class UdpLinksTest {
         return links;
     }
 
-    private Sockets openSockets(Sockets.Receiver receiver) throws IOException {
+    private DatagramSockets openSockets(DatagramSockets.Receiver receiver) throws IOException {
         if (openError != null) {
             throw new IOException(openError);
         }
         network = receiver;
-        return new Sockets() {
+        return new DatagramSockets() {
             @Override
             public void send(ByteBuffer datagram, InetSocketAddress target) {
                 sent.add(target.getHostString() + " " + datagram.remaining());
@@ -102,7 +102,7 @@ class UdpLinksTest {
     }
 
     private void arrive(InetSocketAddress source, ByteBuffer datagram) {
-        Sockets.Receiver receiver = network;
+        DatagramSockets.Receiver receiver = network;
         assertTrue(receiver != null);
         receiver.received(source, datagram);
     }

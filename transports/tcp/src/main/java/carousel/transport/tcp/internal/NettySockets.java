@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The TCP sockets of one endpoint, served by Netty on the event loop. */
-final class NettySockets implements Sockets {
+final class NettySockets implements StreamSockets {
     /** The limit on queued bytes per connection, in addition to the kernel's buffer. Further packets are dropped. */
     static final int QUEUE_BYTES = 4 << 20;
 
@@ -201,7 +201,7 @@ final class NettySockets implements Sockets {
     }
 
     @Override
-    public Connection connect(InetSocketAddress remote, ConnectionListener listener) throws IOException {
+    public LinkConnection connect(InetSocketAddress remote, ConnectionListener listener) throws IOException {
         SslHandler tls = security.newHandler(true);
         TcpConnection connection;
         ChannelFuture attempt;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * copied.
  */
 final class PacketReader {
-    private static final int MAX_FRAME_BYTES = Wire.LENGTH_BYTES + TcpLink.MAX_PACKET_BYTES;
+    private static final int MAX_FRAME_BYTES = StreamFormat.LENGTH_BYTES + TcpLink.MAX_PACKET_BYTES;
 
     private final Consumer<ByteBuffer> receiver;
 
@@ -29,12 +29,12 @@ final class PacketReader {
         if (before != null && before.position() > 0) {
             complete(before, in);
         }
-        while (in.readableBytes() >= Wire.LENGTH_BYTES) {
+        while (in.readableBytes() >= StreamFormat.LENGTH_BYTES) {
             int length = in.getUnsignedShort(in.readerIndex());
-            if (in.readableBytes() - Wire.LENGTH_BYTES < length) {
+            if (in.readableBytes() - StreamFormat.LENGTH_BYTES < length) {
                 break;
             }
-            int start = in.readerIndex() + Wire.LENGTH_BYTES;
+            int start = in.readerIndex() + StreamFormat.LENGTH_BYTES;
             in.readerIndex(start + length);
             // Reset the byte order: Netty reuses this buffer view, and a receiver may have made it little-endian.
             deliver(in.internalNioBuffer(start, length).order(ByteOrder.BIG_ENDIAN));
@@ -48,15 +48,15 @@ final class PacketReader {
     }
 
     private void complete(ByteBuffer packet, ByteBuf in) {
-        take(packet, in, Wire.LENGTH_BYTES - packet.position());
-        if (packet.position() < Wire.LENGTH_BYTES) {
+        take(packet, in, StreamFormat.LENGTH_BYTES - packet.position());
+        if (packet.position() < StreamFormat.LENGTH_BYTES) {
             return;
         }
         packet.order(ByteOrder.BIG_ENDIAN);
-        int end = Wire.LENGTH_BYTES + (packet.getShort(0) & 0xffff);
+        int end = StreamFormat.LENGTH_BYTES + (packet.getShort(0) & 0xffff);
         take(packet, in, end - packet.position());
         if (packet.position() == end) {
-            deliver(packet.flip().position(Wire.LENGTH_BYTES));
+            deliver(packet.flip().position(StreamFormat.LENGTH_BYTES));
             packet.clear();
         }
     }

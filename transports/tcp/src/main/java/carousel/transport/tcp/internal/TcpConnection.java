@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * A connection on a TCP socket. Both ends first send a greeting, inside TLS if that is used. The connection is closed
  * if the peer's greeting does not arrive within {@link #HANDSHAKE_TIMEOUT_NANOS}.
  */
-final class TcpConnection extends ChannelInboundHandlerAdapter implements Connection {
+final class TcpConnection extends ChannelInboundHandlerAdapter implements LinkConnection {
     static final long HANDSHAKE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
@@ -40,7 +40,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     private final LinkKeys handshakeKeys;
 
     private final LoopTimer deadline;
-    private final ByteBuf greeting = Unpooled.buffer(Wire.GREETING_BYTES, Wire.GREETING_BYTES);
+    private final ByteBuf greeting = Unpooled.buffer(StreamFormat.GREETING_BYTES, StreamFormat.GREETING_BYTES);
     private final PacketReader reader = new PacketReader(this::deliver);
     private final Runnable flush = this::flush;
 
@@ -102,7 +102,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     }
 
     private void sendGreeting() {
-        ByteBuf ours = Wire.greeting(channel.alloc(), owner.localAddress().getPort());
+        ByteBuf ours = StreamFormat.greeting(channel.alloc(), owner.localAddress().getPort());
         Futures.ignore(channel.writeAndFlush(ours, channel.voidPromise()));
     }
 
@@ -115,9 +115,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
             retire(); // a key change during the handshake invalidated the peer's key
             return;
         }
-        int port = Wire.port(greeting);
+        int port = StreamFormat.port(greeting);
         if (port == 0) {
-            reject(Wire.isTls(greeting) ? Cause.ONLY_PEER_HAS_TLS : Cause.INVALID_GREETING);
+            reject(StreamFormat.isTls(greeting) ? Cause.ONLY_PEER_HAS_TLS : Cause.INVALID_GREETING);
             return;
         }
         ConnectionListener current = listener;
@@ -247,7 +247,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         if (isClosed || !channel.isWritable()) {
             return count;
         }
-        ByteBuf out = channel.alloc().directBuffer(bytes + count * Wire.LENGTH_BYTES);
+        ByteBuf out = channel.alloc().directBuffer(bytes + count * StreamFormat.LENGTH_BYTES);
         ByteBuffer packet = packets.duplicate();
         int end = packets.limit();
         while (packet.position() < end) {

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * A listening TCP address. It accepts connections only from peers that have a link, and closes others without reading
  * from them.
  */
-final class TcpEndpoint implements TransportEndpoint, Sockets.Acceptor {
+final class TcpEndpoint implements TransportEndpoint, StreamSockets.Acceptor {
     private final EventLoop loop;
     private final TransportListener listener;
     private final Consumer<TcpEndpoint> whenClosed;
     private final List<TcpLink> links = new ArrayList<>();
-    private @Nullable Sockets sockets;
+    private @Nullable StreamSockets sockets;
     private boolean isClosed;
 
     TcpEndpoint(EventLoop loop, TransportListener listener, Consumer<TcpEndpoint> whenClosed) {
@@ -31,11 +31,11 @@ final class TcpEndpoint implements TransportEndpoint, Sockets.Acceptor {
         this.whenClosed = whenClosed;
     }
 
-    void use(Sockets opened) {
+    void use(StreamSockets opened) {
         sockets = opened;
     }
 
-    private Sockets sockets() {
+    private StreamSockets sockets() {
         return Objects.requireNonNull(sockets, "open");
     }
 
@@ -65,7 +65,7 @@ final class TcpEndpoint implements TransportEndpoint, Sockets.Acceptor {
     }
 
     @Override
-    public @Nullable ConnectionListener accepted(Connection connection, InetSocketAddress peer) {
+    public @Nullable ConnectionListener accepted(LinkConnection connection, InetSocketAddress peer) {
         for (TcpLink link : links) {
             if (link.remoteAddress().equals(peer)) {
                 return link.accept(connection);

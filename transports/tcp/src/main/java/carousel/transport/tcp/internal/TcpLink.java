@@ -43,7 +43,7 @@ final class TcpLink implements TransportLink {
     /** How long connections are kept after the peer has stopped responding, in case it is only paused. */
     static final long SILENCE_GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Sockets sockets;
+    private final StreamSockets sockets;
     private final EventLoop loop;
     private final TransportListener listener;
     private final InetSocketAddress remoteAddress;
@@ -53,10 +53,10 @@ final class TcpLink implements TransportLink {
     private final LoopTimer timer;
 
     /** The connection that this end has opened or is opening. */
-    private @Nullable Connection outgoing;
+    private @Nullable LinkConnection outgoing;
 
     /** The connection being opened after a key change or a silence. Once open, it replaces the outgoing connection. */
-    private @Nullable Connection replacement;
+    private @Nullable LinkConnection replacement;
 
     /** Delays the next attempt to open the replacement connection. */
     private final LoopTimer replacementDelay;
@@ -72,16 +72,16 @@ final class TcpLink implements TransportLink {
     private boolean isReconnecting;
 
     /** The connection that the peer has opened. */
-    private @Nullable Connection incoming;
+    private @Nullable LinkConnection incoming;
 
     /** The peer's previous connection, on which packets may still be in flight. The peer closes it. */
-    private @Nullable Connection previousIncoming;
+    private @Nullable LinkConnection previousIncoming;
 
     /** Aborts {@link #silentOutgoing} and {@link #silentIncoming} if they are still in use when it expires. */
     private final LoopTimer silenceGrace;
 
-    private @Nullable Connection silentOutgoing;
-    private @Nullable Connection silentIncoming;
+    private @Nullable LinkConnection silentOutgoing;
+    private @Nullable LinkConnection silentIncoming;
 
     /** Whether the last connection attempt was refused because the peer's port is closed. */
     private boolean isRefused;
@@ -97,7 +97,7 @@ final class TcpLink implements TransportLink {
     private boolean isClosed;
 
     TcpLink(
-            Sockets sockets,
+            StreamSockets sockets,
             EventLoop loop,
             TransportListener listener,
             InetSocketAddress remoteAddress,
@@ -154,7 +154,7 @@ final class TcpLink implements TransportLink {
 
     private void abortReplacement() {
         replacementDelay.cancel();
-        Connection old = replacement;
+        LinkConnection old = replacement;
         replacement = null;
         if (old != null) {
             old.abort();
@@ -163,7 +163,7 @@ final class TcpLink implements TransportLink {
 
     /** Handles the events of one outgoing connection. Events from earlier connections are ignored. */
     private final class Attempt implements ConnectionListener {
-        private @Nullable Connection connection;
+        private @Nullable LinkConnection connection;
 
         private boolean isCurrent() {
             return connection != null && connection == outgoing;
@@ -175,7 +175,7 @@ final class TcpLink implements TransportLink {
 
         @Override
         public void opened() {
-            Connection outdated = outgoing;
+            LinkConnection outdated = outgoing;
             if (isReplacement() && outdated != null) {
                 useReplacement();
                 outdated.close();
@@ -257,7 +257,7 @@ final class TcpLink implements TransportLink {
 
     private void abortOutgoing() {
         abortReplacement();
-        Connection old = outgoing;
+        LinkConnection old = outgoing;
         outgoing = null;
         isOutgoingOpen = false;
         if (old != null) {
@@ -266,7 +266,7 @@ final class TcpLink implements TransportLink {
     }
 
     /** Adopts an incoming connection. The peer sends on the previous one until it sees that the new one is open. */
-    ConnectionListener accept(Connection connection) {
+    ConnectionListener accept(LinkConnection connection) {
         if (incoming != null) {
             closePreviousIncoming();
             previousIncoming = incoming;
@@ -276,7 +276,7 @@ final class TcpLink implements TransportLink {
     }
 
     private void closePreviousIncoming() {
-        Connection old = previousIncoming;
+        LinkConnection old = previousIncoming;
         previousIncoming = null;
         if (old != null) {
             old.close();
@@ -284,9 +284,9 @@ final class TcpLink implements TransportLink {
     }
 
     private final class Accepted implements ConnectionListener {
-        private final Connection connection;
+        private final LinkConnection connection;
 
-        Accepted(Connection connection) {
+        Accepted(LinkConnection connection) {
             this.connection = connection;
         }
 
@@ -348,8 +348,8 @@ final class TcpLink implements TransportLink {
     }
 
     private void abortSilentConnections() {
-        Connection oldIncoming = silentIncoming;
-        Connection oldOutgoing = silentOutgoing;
+        LinkConnection oldIncoming = silentIncoming;
+        LinkConnection oldOutgoing = silentOutgoing;
         silentIncoming = null;
         silentOutgoing = null;
         if (oldIncoming != null && oldIncoming == incoming) {
@@ -394,7 +394,7 @@ final class TcpLink implements TransportLink {
             throw new IllegalArgumentException("The packet size is " + packetSizeBytes + ", expected 1 or more.");
         }
         int sizeBytes = Math.min(packetSizeBytes, packets.remaining());
-        Connection connection = isOutgoingOpen ? outgoing : incoming;
+        LinkConnection connection = isOutgoingOpen ? outgoing : incoming;
         if (connection == null || sizeBytes == 0) {
             return;
         }
@@ -431,8 +431,8 @@ final class TcpLink implements TransportLink {
         silenceGrace.cancel();
         abortReplacement();
         closePreviousIncoming();
-        Connection oldOutgoing = outgoing;
-        Connection oldIncoming = incoming;
+        LinkConnection oldOutgoing = outgoing;
+        LinkConnection oldIncoming = incoming;
         outgoing = null;
         incoming = null;
         if (oldOutgoing != null) {

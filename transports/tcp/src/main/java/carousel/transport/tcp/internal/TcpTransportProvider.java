@@ -19,7 +19,7 @@ public final class TcpTransportProvider implements TransportProvider {
     /**
      * The TCP header plus the length field. Packets can share a segment, so this is the cost of a packet sent alone.
      */
-    static final int OVERHEAD_BYTES = 20 + Wire.LENGTH_BYTES;
+    static final int OVERHEAD_BYTES = 20 + StreamFormat.LENGTH_BYTES;
 
     private final OpenEndpoints endpoints = new OpenEndpoints(() -> ConnectionSecurity.NONE);
 

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Fake sockets that the test controls. */
-final class FakeSockets implements Sockets {
+final class FakeSockets implements StreamSockets {
     static final InetSocketAddress LOCAL = new InetSocketAddress(InetAddress.getLoopbackAddress(), 5405);
 
     /** An outgoing or incoming connection. */
-    static final class FakeConnection implements Connection {
+    static final class FakeConnection implements LinkConnection {
         final ConnectionListener listener;
         int sentBytes;
         boolean isFull;
@@ -58,7 +58,7 @@ final class FakeSockets implements Sockets {
     }
 
     @Override
-    public Connection connect(InetSocketAddress remote, ConnectionListener listener) throws IOException {
+    public LinkConnection connect(InetSocketAddress remote, ConnectionListener listener) throws IOException {
         if (failsImmediately) {
             throw new IOException("the node has no configuration yet");
         }

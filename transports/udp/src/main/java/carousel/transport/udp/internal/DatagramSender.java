@@ -52,7 +52,7 @@ final class DatagramSender {
     private final EventLoop loop;
     private final LinkReports reports;
     private final PendingErrors pendingErrors;
-    private final Backlog backlog;
+    private final RetryQueue backlog;
     private final LogLimiter lossLog = LogLimiter.every(Duration.ofSeconds(10));
     private final ArrayDeque<PendingSend> free = new ArrayDeque<>();
     /** The links whose collected packets have not been passed to the kernel yet, oldest first. */
@@ -79,7 +79,7 @@ final class DatagramSender {
         this.reports = reports;
         this.pendingErrors = pendingErrors;
         this.segmentation = segmentation;
-        backlog = new Backlog(this, loop);
+        backlog = new RetryQueue(this, loop);
     }
 
     /** See {@link carousel.api.transport.TransportLink#send}. */

@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 /** The transport's open sockets. Use them on the node's event loop only. */
-interface Sockets extends AutoCloseable {
+interface DatagramSockets extends AutoCloseable {
     /** Receives datagrams on the node's event loop. */
     @FunctionalInterface
     interface Receiver {

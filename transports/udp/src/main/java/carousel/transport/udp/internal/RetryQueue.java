@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * a short delay. libknet sleeps and retries indefinitely (knet-wire 6.2). Here the other links keep sending, and
  * packets that exceed the queue limit are dropped.
  */
-final class Backlog {
+final class RetryQueue {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private record Waiting(UdpLink link, ByteBuf content, int packetSizeBytes) {}
@@ -22,7 +22,7 @@ final class Backlog {
     private boolean isTimerRunning;
     private int bytes;
 
-    Backlog(DatagramSender sender, EventLoop loop) {
+    RetryQueue(DatagramSender sender, EventLoop loop) {
         this.sender = sender;
         timer = loop.newTimer(this::retry);
     }

@@ -3,7 +3,7 @@ package carousel.transport.tcp.internal;
 import java.nio.ByteBuffer;
 
 /** A connection that is open or is still being set up. Use it only on the event loop. */
-interface Connection {
+interface LinkConnection {
     /**
      * Sends the consecutive packets between the buffer's position and limit. If the queue is full or the connection is
      * closed, all of them are dropped.

@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** A local TCP address that accepts and opens connections. Use it only on the event loop. */
-interface Sockets {
+interface StreamSockets {
     /** Accepts or rejects incoming connections. Called on the event loop. */
     interface Acceptor {
         /** Returns whether a connection from this address may start its handshake. */
@@ -19,7 +19,7 @@ interface Sockets {
          * @param peer the address on which the peer listens
          */
         @Nullable
-        ConnectionListener accepted(Connection connection, InetSocketAddress peer);
+        ConnectionListener accepted(LinkConnection connection, InetSocketAddress peer);
 
         /** Reports that a TLS handshake failed because the peer has a different cluster key. */
         void authenticationFailed(InetSocketAddress peer);
@@ -33,7 +33,7 @@ interface Sockets {
      *
      * @throws IOException if the attempt fails immediately
      */
-    Connection connect(InetSocketAddress remote, ConnectionListener listener) throws IOException;
+    LinkConnection connect(InetSocketAddress remote, ConnectionListener listener) throws IOException;
 
     /** Sets the cluster keys and ends the connections that they do not allow. */
     void useKeys(LinkKeys keys);

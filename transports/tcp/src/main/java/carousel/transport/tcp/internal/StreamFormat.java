@@ -11,7 +11,7 @@ import io.netty.buffer.ByteBufAllocator;
  * then packets: u16 length (at least 1), followed by that many bytes
  * </pre>
  */
-final class Wire {
+final class StreamFormat {
     static final int GREETING_BYTES = 8;
     static final int LENGTH_BYTES = 2;
 
@@ -21,7 +21,7 @@ final class Wire {
     /** The first byte of a TLS handshake. */
     private static final int TLS_HANDSHAKE = 0x16;
 
-    private Wire() {}
+    private StreamFormat() {}
 
     static ByteBuf greeting(ByteBufAllocator allocator, int port) {
         return allocator
