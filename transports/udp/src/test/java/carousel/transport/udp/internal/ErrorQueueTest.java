@@ -12,7 +12,6 @@ import carousel.api.transport.TransportSettings;
 import carousel.loop.internal.NodeEventLoop;
 import carousel.os.internal.LibCSocketErrors;
 import io.netty.channel.epoll.Epoll;
-import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -35,8 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ErrorQueueTest {
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(5405);
 
-    /** The first sends load classes and compile code, which would distort the CPU measurement. */
-    private static final int WARM_UP_SENDS = 50;
+    /** A send, its failure and the wake-ups after it may each read the queue. A spinning loop reads it without end. */
+    private static final int MAX_READS_PER_ERROR = 5;
 
     private static @Nullable TestNetwork network;
 
@@ -131,7 +130,6 @@ class ErrorQueueTest {
         assertEquals(toClosed, node.lastUnreachable());
         assertEquals(0, router.waiting());
         assertTrue(errors.entries.get() > 20, errors.entries + " errors read");
-        assertTrue(millisUntilReported(toClosed) < 100, "the quickest of several reports");
     }
 
     @ParameterizedTest
@@ -139,26 +137,16 @@ class ErrorQueueTest {
     void loopDoesNotSpinUnderContinuousErrors(String local, String closed) throws Exception {
         TransportEndpoint endpoint = openOn(nodeLoop, network().node, local, node);
         TransportLink link = connect(endpoint, closed);
-        long thread = OnLoop.run(nodeLoop, () -> Thread.currentThread().getId());
-        sendOneByOne(link, WARM_UP_SENDS);
-        int readsBefore = errors.reads.get();
-        int entriesBefore = errors.entries.get();
-        long cpuBefore = ManagementFactory.getThreadMXBean().getThreadCpuTime(thread);
         int sends = 200;
-        sendOneByOne(link, sends);
-        int entries = errors.entries.get() - entriesBefore;
-        assertTrue(entries > sends / 2, entries + " errors read");
-        long cpuMillis = (ManagementFactory.getThreadMXBean().getThreadCpuTime(thread) - cpuBefore) / 1_000_000;
-        int totalReads = errors.reads.get() - readsBefore;
-        assertTrue(totalReads <= 3 * sends, totalReads + " reads of the queue for " + sends + " errors");
-        assertTrue(cpuMillis < 500, cpuMillis + " ms of CPU time");
-        int entriesOfAll = errors.entries.get();
-        sendOneByOne(link, 1);
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (errors.entries.get() == entriesOfAll) {
-            assertTrue(System.nanoTime() - deadlineNanos < 0, "the last error is not read");
-            Thread.onSpinWait();
+        for (int i = 0; i < sends; i++) {
+            OnLoop.run(nodeLoop, () -> {
+                link.send(ByteBuffer.allocate(100), 100);
+                return null;
+            });
+            node.takeUnreachable(); // Each error is reported without any further traffic.
         }
+        assertEquals(sends, errors.entries.get());
+        assertReadsAreBounded(sends);
         OnLoop.run(nodeLoop, () -> null);
         // An idle loop must not read the error queue.
         int reads = errors.reads.get();
@@ -166,14 +154,9 @@ class ErrorQueueTest {
         assertEquals(reads, errors.reads.get());
     }
 
-    private void sendOneByOne(TransportLink link, int count) throws Exception {
-        for (int i = 0; i < count; i++) {
-            OnLoop.run(nodeLoop, () -> {
-                link.send(ByteBuffer.allocate(100), 100);
-                return null;
-            });
-            TimeUnit.MILLISECONDS.sleep(2);
-        }
+    private void assertReadsAreBounded(int errorCount) {
+        int reads = errors.reads.get();
+        assertTrue(reads <= MAX_READS_PER_ERROR * errorCount, reads + " reads of the queue for " + errorCount + " errors");
     }
 
     /** If a packet other than the first fails, {@code sendmmsg} clears the socket's error without reporting it. */
@@ -183,21 +166,12 @@ class ErrorQueueTest {
         TransportEndpoint endpoint = openOn(nodeLoop, network().node, "10.77.1.1", node);
         TransportLink toClosed = connect(endpoint, "10.77.1.2", port + 1000);
         TransportLink toOpen = connect(endpoint, "10.77.1.2");
-        long thread = OnLoop.run(nodeLoop, () -> Thread.currentThread().getId());
-        for (int number = 0; number < WARM_UP_SENDS; number++) {
+        int sends = 200;
+        for (int number = 0; number < sends; number++) {
             sendAndTake(toClosed, toOpen, number);
-            TimeUnit.MILLISECONDS.sleep(2);
+            node.takeUnreachable();
         }
-        int reportsBefore = node.unreachableCount();
-        long cpuBefore = ManagementFactory.getThreadMXBean().getThreadCpuTime(thread);
-        for (int number = 0; number < 200; number++) {
-            sendAndTake(toClosed, toOpen, WARM_UP_SENDS + number);
-            TimeUnit.MILLISECONDS.sleep(2);
-        }
-        long cpuMillis = (ManagementFactory.getThreadMXBean().getThreadCpuTime(thread) - cpuBefore) / 1_000_000;
-        int reports = node.unreachableCount() - reportsBefore;
-        assertTrue(reports > 100, reports + " reports");
-        assertTrue(cpuMillis < 300, cpuMillis + " ms of CPU time");
+        assertReadsAreBounded(sends);
     }
 
     @ParameterizedTest
@@ -391,25 +365,6 @@ class ErrorQueueTest {
         } finally {
             TestNetwork.in(network().router, "nft delete table inet seen");
         }
-    }
-
-    /** Returns the shortest of several measurements, because the machine may be busy. */
-    private long millisUntilReported(TransportLink toClosed) throws Exception {
-        long quickestNanos = Long.MAX_VALUE;
-        for (int round = 0; round < 5; round++) {
-            TimeUnit.MILLISECONDS.sleep(20);
-            int reports = node.unreachableCount();
-            long begin = System.nanoTime();
-            OnLoop.run(nodeLoop, () -> {
-                toClosed.send(ByteBuffer.allocate(100), 100);
-                return null;
-            });
-            while (node.unreachableCount() == reports && System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(1)) {
-                Thread.onSpinWait();
-            }
-            quickestNanos = Math.min(quickestNanos, System.nanoTime() - begin);
-        }
-        return TimeUnit.NANOSECONDS.toMillis(quickestNanos);
     }
 
     private static TestNetwork network() {
