@@ -177,30 +177,36 @@ abstract class ConnectionContract extends TransportContract {
     @Test
     void limitsAndTimesOutPendingHandshakes() throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);
-        TransportEndpoint other = open("127.0.0.2", there);
-        run(() -> other.connect(one.localAddress()));
+        HeldHandshakeTimers timers = new HeldHandshakeTimers(loop);
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getByName("127.0.0.2"), 0);
+        TransportEndpoint other = run(() -> provider.open(timers.loop(), address, TransportSettings.DEFAULT, there));
         List<Socket> silent = new ArrayList<>();
         try {
+            run(() -> other.connect(one.localAddress()));
             for (int i = 0; i < NettySockets.MAX_PENDING_HANDSHAKES; i++) {
                 silent.add(caller("127.0.0.1", other));
             }
-            long beginNanos = System.nanoTime();
             try (Socket tooMany = caller("127.0.0.1", other)) {
                 assertTrue(isClosedByPeer(tooMany));
             }
-            assertTrue(
-                    System.nanoTime() - beginNanos < TcpConnection.HANDSHAKE_TIMEOUT_NANOS,
-                    "closed before the handshake timeout");
+            run(() -> {
+                timers.expire();
+                return null;
+            });
             for (Socket caller : silent) {
                 assertTrue(isClosedByPeer(caller));
             }
+            TransportLink link = connect(one, other);
+            send(link, new byte[] {1}, 1);
+            assertEquals(ByteBuffer.wrap(new byte[] {1}), take(there).bytes());
         } finally {
             for (Socket caller : silent) {
                 caller.close();
             }
+            run(() -> {
+                other.close();
+                return null;
+            });
         }
-        TransportLink link = connect(one, other);
-        send(link, new byte[] {1}, 1);
-        assertEquals(ByteBuffer.wrap(new byte[] {1}), take(there).bytes());
     }
 }
