@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
  * </pre>
  */
 public final class Closing {
-    /** Length of the packet. */
     public static final int LENGTH = 7;
 
     private Closing() {}

@@ -10,19 +10,12 @@ import java.nio.ByteBuffer;
  * </pre>
  */
 public final class Data {
-    /** Offset of the sequence number. */
     public static final int SEQUENCE_OFFSET = 6;
-    /** Offset of the compression model. */
     public static final int COMPRESS_OFFSET = 8;
-    /** Offset of a padding byte. */
     public static final int PAD_OFFSET = 9;
-    /** Offset of the broadcast flag. */
     public static final int BROADCAST_OFFSET = 10;
-    /** Offset of the number of fragments. */
     public static final int FRAGMENT_COUNT_OFFSET = 11;
-    /** Offset of the number of this fragment. */
     public static final int FRAGMENT_NUMBER_OFFSET = 12;
-    /** Offset of the channel. */
     public static final int CHANNEL_OFFSET = 13;
     /** Bytes of the header; the user data follow. */
     public static final int HEADER_BYTES = 14;

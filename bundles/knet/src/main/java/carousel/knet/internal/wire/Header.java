@@ -35,15 +35,12 @@ public final class Header {
     /** The response to a probe of the path MTU. */
     public static final int TYPE_PMTUD_REPLY = 0x84;
 
-    /** Offset of the version. */
     public static final int VERSION_OFFSET = 0;
-    /** Offset of the type. */
     public static final int TYPE_OFFSET = 1;
     /** Offset of the sender's node id. */
     public static final int NODE_OFFSET = 2;
     /** Offset of the first padding byte. Newer libknet stores its highest protocol version there. */
     public static final int PAD1_OFFSET = 4;
-    /** Offset of the second padding byte. */
     public static final int PAD2_OFFSET = 5;
     /** Offset of the link number, in packets that carry one. */
     public static final int LINK_OFFSET = 6;
@@ -79,7 +76,6 @@ public final class Header {
         buffer.putShort(at + NODE_OFFSET, (short) node);
     }
 
-    /** Returns the protocol version. */
     public static int version(ByteBuffer buffer, int at) {
         return unsignedByte(buffer, at + VERSION_OFFSET);
     }

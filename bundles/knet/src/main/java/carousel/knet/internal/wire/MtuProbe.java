@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
  * </pre>
  */
 public final class MtuProbe {
-    /** Offset of the size. */
     public static final int SIZE_OFFSET = 7;
     /** Length of a reply, and of a probe without its zero padding. */
     public static final int HEADER_BYTES = 9;

@@ -24,7 +24,6 @@ public final class Relay {
 
     private Relay() {}
 
-    /** Writes the header. */
     public static void put(ByteBuffer buffer, int at, int node, int target) {
         Header.put(buffer, at, Header.TYPE_RELAY, node);
         buffer.putShort(at + TARGET_OFFSET, (short) target);

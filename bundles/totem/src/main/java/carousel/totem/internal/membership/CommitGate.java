@@ -96,7 +96,6 @@ public final class CommitGate {
                 ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN).put(0, token, at, length);
     }
 
-    /** Records a token visit. */
     public void visited(long nowNanos) {
         tokenSeenNanos = nowNanos;
     }
@@ -111,7 +110,6 @@ public final class CommitGate {
         timer.cancel();
     }
 
-    /** Records that a ring was installed. */
     public void installed() {
         hasExclusion = false;
     }

@@ -11,7 +11,6 @@ public final class RingIdField {
 
     private RingIdField() {}
 
-    /** Returns the representative's node id. */
     public static int representative(ByteBuffer buffer, int at) {
         return buffer.getInt(at + REPRESENTATIVE_OFFSET);
     }
