@@ -3,11 +3,11 @@ package carousel.knet.internal.connectivity;
 import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.PeerKind;
 import carousel.knet.internal.link.ControlSender;
-import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.LargePacketCheck;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.PingHistory;
 import java.util.concurrent.TimeUnit;
 

@@ -1,8 +1,8 @@
 package carousel.knet.internal.connectivity;
 
 import carousel.api.knet.HeartbeatUser;
-import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
+import carousel.knet.internal.link.PeerHost;
 
 /** Detects that this node's event loop did not run, so that its peers are not blamed for the silence. */
 final class PauseDetector {

@@ -10,9 +10,9 @@ import carousel.api.knet.PathReport;
 import carousel.api.knet.PathState;
 import carousel.api.knet.PeerReport;
 import carousel.knet.internal.link.ControlSender;
-import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.PingHistory;
 import carousel.knet.internal.wire.Report;
 import java.nio.ByteBuffer;
@@ -110,7 +110,8 @@ final class Reporter {
 
     /** Sends reports without entries to all capable peers. */
     void repeatNote(int copies, long now) {
-        List<PeerHost> targets = Arrays.stream(hosts.all()).filter(PeerHost::isCapable).toList();
+        List<PeerHost> targets =
+                Arrays.stream(hosts.all()).filter(PeerHost::isCapable).toList();
         for (int i = 0; i < copies; i++) {
             send(targets, List.of(), now);
         }

@@ -1,10 +1,10 @@
 package carousel.knet.internal.connectivity;
 
 import carousel.knet.internal.link.ControlSender;
-import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.PingHistory;
 import carousel.knet.internal.link.RelayPath;
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package carousel.knet.internal.crypto;
 
 import carousel.api.loop.EventLoop;
-import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
+import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.PacketCheck;
 import carousel.knet.internal.wire.Ping;

@@ -41,6 +41,7 @@ public final class Header {
     public static final int NODE_OFFSET = 2;
     /** Offset of the first padding byte. Newer libknet stores its highest protocol version there. */
     public static final int PAD1_OFFSET = 4;
+
     public static final int PAD2_OFFSET = 5;
     /** Offset of the link number, in packets that carry one. */
     public static final int LINK_OFFSET = 6;

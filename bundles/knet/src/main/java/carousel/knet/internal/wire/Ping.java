@@ -20,6 +20,7 @@ public final class Ping {
     public static final int TIME_OFFSET = 7;
     /** Offset of the nanoseconds of the sender's timestamp. */
     public static final int TIME_NANOS_OFFSET = TIME_OFFSET + Long.BYTES;
+
     public static final int MARK_OFFSET = TIME_NANOS_OFFSET + Integer.BYTES;
     public static final int SEQUENCE_OFFSET = 23;
     /** Offset of the flag that marks a timed ping (a heartbeat). */

@@ -42,7 +42,8 @@ public final class CommitGate {
     /** Set if the owner has excluded a member since the last ring was installed. */
     private boolean hasExclusion;
 
-    public CommitGate(RingContext context, RingTransitions states, DetectionMode mode, LeaseKeeper leaseKeeper, Retry retry) {
+    public CommitGate(
+            RingContext context, RingTransitions states, DetectionMode mode, LeaseKeeper leaseKeeper, Retry retry) {
         this.context = context;
         this.states = states;
         this.mode = mode;
@@ -75,9 +76,7 @@ public final class CommitGate {
     private long corosyncWaitNanos(NodeSet ring) {
         boolean mayBeQuorate = context.votes.hasTieBreaker()
                 || (context.votes.rule() == Rule.MAJORITY && context.votes.isMajority(ring));
-        if (!mayBeQuorate
-                || leaseKeeper.lease().isRequired()
-                || !(hasExclusion || mode.hasOlderMember())) {
+        if (!mayBeQuorate || leaseKeeper.lease().isRequired() || !(hasExclusion || mode.hasOlderMember())) {
             return 0;
         }
         for (int i = 0; i < context.members.size(); i++) {

@@ -67,7 +67,13 @@ public final class Gathering {
 
     private int timeoutsSinceCommit;
 
-    public Gathering(RingContext context, RingTransitions states, Failover failover, LeaseKeeper leaseKeeper, CommitGate gate, TokenTimers tokenTimers) {
+    public Gathering(
+            RingContext context,
+            RingTransitions states,
+            Failover failover,
+            LeaseKeeper leaseKeeper,
+            CommitGate gate,
+            TokenTimers tokenTimers) {
         this.context = context;
         this.states = states;
         this.failover = failover;
@@ -168,9 +174,7 @@ public final class Gathering {
      * and enters GATHER. In GATHER, a sender that is already a candidate is ignored (totem-protocol 5).
      */
     public void foreignDatagramReceived(int sender, GatherReason whenOperational, GatherReason whenGather) {
-        if (sender == 0
-                || sender == context.nodeId
-                || !(proc.contains(sender) || failover.admits(sender))) {
+        if (sender == 0 || sender == context.nodeId || !(proc.contains(sender) || failover.admits(sender))) {
             return;
         }
         if (states.is(RingState.OPERATIONAL)) {
@@ -261,9 +265,7 @@ public final class Gathering {
     private boolean isOutdatedAccusation(int sender, long ringSequence) {
         boolean predatesRing = context.members.contains(sender)
                 && Long.compareUnsigned(ringSequence, context.installedRingId.sequence()) < 0;
-        return failover.isEnabled()
-                && !theirFailed.isEmpty()
-                && (predatesRing || isOvertaken(sender, ringSequence));
+        return failover.isEnabled() && !theirFailed.isEmpty() && (predatesRing || isOvertaken(sender, ringSequence));
     }
 
     private boolean isOvertaken(int sender, long ringSequence) {
@@ -391,8 +393,7 @@ public final class Gathering {
         context.statistics.count(RingCounter.CONSENSUS_TIMEOUTS);
         boolean hasRoundsLeft = ++timeoutsSinceCommit <= EXTRA_ROUNDS;
         for (int i = 0; i < proc.size(); i++) {
-            if (!consensus.contains(proc.get(i))
-                    && !(hasRoundsLeft && failover.isOnlyLate(proc.get(i)))) {
+            if (!consensus.contains(proc.get(i)) && !(hasRoundsLeft && failover.isOnlyLate(proc.get(i)))) {
                 failed.add(proc.get(i));
             }
         }

@@ -4,10 +4,10 @@ import carousel.api.log.Priority;
 import carousel.api.totem.ConfigurationChange;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.message.OrderedDelivery;
 import carousel.totem.internal.message.DatagramFrame;
 import carousel.totem.internal.message.FrameSize;
 import carousel.totem.internal.message.MessageWindow;
+import carousel.totem.internal.message.OrderedDelivery;
 import carousel.totem.internal.wire.Mcast;
 import java.util.List;
 

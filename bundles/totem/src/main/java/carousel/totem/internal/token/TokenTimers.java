@@ -143,9 +143,7 @@ public final class TokenTimers {
 
     /** Announces this idle ring to other rings. Only the ring's representative does this (protocol rule M-1). */
     private void detectMerge() {
-        if (states.is(RingState.OPERATIONAL)
-                && context.isRepresentative()
-                && !failover.isStayingOut()) {
+        if (states.is(RingState.OPERATIONAL) && context.isRepresentative() && !failover.isStayingOut()) {
             MergeDetect.put(mergeDetect, 0, context.nodeId, context.ringId);
             context.statistics.count(RingCounter.MEMB_MERGE_DETECT_TX);
             context.network.broadcast(mergeDetect, false);

@@ -102,7 +102,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements LinkCo
     }
 
     private void sendGreeting() {
-        ByteBuf ours = StreamFormat.greeting(channel.alloc(), owner.localAddress().getPort());
+        ByteBuf ours =
+                StreamFormat.greeting(channel.alloc(), owner.localAddress().getPort());
         Futures.ignore(channel.writeAndFlush(ours, channel.voidPromise()));
     }
 

@@ -20,9 +20,10 @@ final class HeldHandshakeTimers {
 
     /** Returns the event loop to open an endpoint on. */
     NettyEventLoop loop() {
-        InvocationHandler handler = (proxy, method, arguments) -> method.getName().equals("newTimer")
-                ? new Timer(realLoop.newTimer((Runnable) arguments[0]))
-                : method.invoke(realLoop, arguments);
+        InvocationHandler handler =
+                (proxy, method, arguments) -> method.getName().equals("newTimer")
+                        ? new Timer(realLoop.newTimer((Runnable) arguments[0]))
+                        : method.invoke(realLoop, arguments);
         return (NettyEventLoop)
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {NettyEventLoop.class}, handler);
     }

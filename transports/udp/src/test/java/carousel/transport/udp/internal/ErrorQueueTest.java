@@ -156,7 +156,8 @@ class ErrorQueueTest {
 
     private void assertReadsAreBounded(int errorCount) {
         int reads = errors.reads.get();
-        assertTrue(reads <= MAX_READS_PER_ERROR * errorCount, reads + " reads of the queue for " + errorCount + " errors");
+        assertTrue(
+                reads <= MAX_READS_PER_ERROR * errorCount, reads + " reads of the queue for " + errorCount + " errors");
     }
 
     /** If a packet other than the first fails, {@code sendmmsg} clears the socket's error without reporting it. */
