@@ -10,8 +10,8 @@
  *     PeerHost}.
  * <li>Receiving: packets pass through {@code SharedEndpoint} (one per local address), {@code PacketReceiver} (decrypts,
  *     validates and dispatches), {@code DuplicateWindow}, {@code Reassembly} and {@code Compression}.
- * <li>Links: {@code HeartbeatTimer} runs the periodic checks, {@code LinkStates} handles links going up and down, {@code
- *     PathMtuDiscovery} finds the MTU, and {@code ControlSender} sends pings, pongs, probes and replies.
+ * <li>Links: {@code HeartbeatTimer} runs the periodic checks, {@code LinkStates} handles links going up and down,
+ *     {@code PathMtuDiscovery} finds the MTU, and {@code ControlSender} sends pings, pongs, probes and replies.
  * <li>Connectivity: {@code ConnectivityMonitor} probes suspect paths, exchanges reports and selects relays.
  * <li>Formats: the package {@code wire} has the packet layouts, and {@code CryptoOverhead} calculates lengths.
  * </ul>

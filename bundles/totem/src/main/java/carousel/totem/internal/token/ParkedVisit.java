@@ -5,8 +5,8 @@ import carousel.totem.internal.RingContext;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The allowance and timers of a token that is parked at this member. To the other members, that is one long visit, so the
- * flow control limit of one visit applies to everything that this member sends meanwhile (protocol rule Y-5).
+ * The allowance and timers of a token that is parked at this member. To the other members, that is one long visit, so
+ * the flow control limit of one visit applies to everything that this member sends meanwhile (protocol rule Y-5).
  */
 final class ParkedVisit {
     /**
