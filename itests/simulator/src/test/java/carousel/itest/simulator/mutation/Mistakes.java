@@ -35,7 +35,10 @@ final class Mistakes {
                                 "message " + Integer.toUnsignedString(seq) + " to be delivered is gone: " + window);
                             """, "context.highDelivered = seq; continue;"),
             Mutation.of(
-                    "the old ring's messages are forgotten", "RingRecovery", "if (isSomethingMissing) {", "if (false) {"),
+                    "the old ring's messages are forgotten",
+                    "RingRecovery",
+                    "if (isSomethingMissing) {",
+                    "if (false) {"),
             Mutation.of(
                     "one of the old ring's messages is forgotten",
                     "RecoveryQueue",
