@@ -1,6 +1,7 @@
 package carousel.administration.internal;
 
 import carousel.text.SettingsFile;
+import carousel.text.value.ValueReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,10 +30,8 @@ record Settings(Path key, List<String> groups) {
                     + " has no line key=FILE; create a key with \"carousel keygen -k FILE\" and copy it to every node");
         }
         List<String> groups = new ArrayList<>(List.of(ALL));
-        for (String group : values.getOrDefault("groups", "").split("[,\\h]+", -1)) {
-            if (!group.isEmpty()) {
-                groups.add(group(group));
-            }
+        for (String group : ValueReader.split(values.getOrDefault("groups", ""), ValueReader.Source.SETTINGS_FILE)) {
+            groups.add(group(group));
         }
         return new Settings(etc.resolve(key), groups.stream().distinct().toList());
     }

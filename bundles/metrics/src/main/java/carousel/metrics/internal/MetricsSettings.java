@@ -1,6 +1,7 @@
 package carousel.metrics.internal;
 
 import carousel.text.SettingsFile;
+import carousel.text.value.ValueReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -47,24 +48,24 @@ record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String>
     }
 
     private static List<Integer> ports(Map<String, String> values, Consumer<String> problems) {
-        String text = values.get("http.port");
-        if (text == null) {
+        if (!values.containsKey("http.port")) {
             return List.of(DEFAULT_PORT, LEGACY_PORT);
         }
-        if (text.matches("[0-9]{1,5}") && Integer.parseInt(text) <= MAX_PORT) {
-            return List.of(Integer.parseInt(text));
-        }
-        problems.accept("http.port is " + text + ", expected a number from 0 to " + MAX_PORT
-                + "; metrics are not served over HTTP");
-        return List.of();
+        ValueReader<RuntimeException> reader = new ValueReader<>(
+                values,
+                ValueReader.Source.SETTINGS_FILE,
+                (key, value, expected) -> problems.accept(
+                        key + " is " + value + ", expected " + expected + "; metrics are not served over HTTP"));
+        int port = reader.number("http.port", -1, 0, MAX_PORT);
+        return port < 0 ? List.of() : List.of(port);
     }
 
     private static List<String> hosts(String text, Consumer<String> problems) {
         List<String> hosts = new ArrayList<>();
-        for (String host : text.toLowerCase(Locale.ROOT).split("[\\s,]+", -1)) {
+        for (String host : ValueReader.split(text.toLowerCase(Locale.ROOT), ValueReader.Source.SETTINGS_FILE)) {
             if (host.matches("\\*|[\\w.-]+")) {
                 hosts.add(host);
-            } else if (!host.isEmpty()) {
+            } else {
                 problems.accept("http.hosts has \"" + host + "\", expected a host name without a port, or *");
             }
         }

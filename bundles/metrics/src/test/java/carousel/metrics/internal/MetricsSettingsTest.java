@@ -1,6 +1,8 @@
 package carousel.metrics.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,17 @@ class MetricsSettingsTest {
         assertEquals(
                 List.of("a.example", "b"),
                 read(Map.of("http.hosts", "A.example, b")).httpHosts());
+        assertEquals(List.of(), problems);
+    }
+
+    @Test
+    void acceptsTheBooleansOfAllSettings() {
+        for (String on : List.of("true", "Yes", "on", "1")) {
+            assertTrue(read(Map.of("jmx.enabled", on)).isJmxEnabled());
+        }
+        for (String off : List.of("false", "No", "off", "0")) {
+            assertFalse(read(Map.of("jmx.enabled", off)).isJmxEnabled());
+        }
         assertEquals(List.of(), problems);
     }
 

@@ -2,6 +2,7 @@ package carousel.console.internal.web;
 
 import carousel.console.internal.support.ConsoleException;
 import carousel.text.SettingsFile;
+import carousel.text.value.ValueReader;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ public record ConsoleSettings(
     public static final String PID = "carousel.console";
     public static final String FILE = "etc/carousel.console.cfg";
     public static final String USER_NAME = "[\\w.@-]{1,64}";
+    private static final int DEFAULT_PORT = 9665;
     private static final int MAX_PORT = 65_535;
     private static final String USER = "user.";
     private static final List<String> KEYS =
@@ -56,19 +58,19 @@ public record ConsoleSettings(
         });
         InetAddress address = address(values.getOrDefault("http.address", "127.0.0.1"));
         String keystore = values.getOrDefault("tls.keystore", "");
-        boolean anonymous = flag(values, "anonymous", address.isLoopbackAddress());
+        ValueReader<RuntimeException> reader = ValueReader.ofSettings(values, problem -> {
+            throw invalid(problem);
+        });
+        boolean anonymous = reader.flag("anonymous", address.isLoopbackAddress());
         if (!address.isLoopbackAddress() && (keystore.isEmpty() || anonymous)) {
             throw invalid("http.address " + address.getHostAddress()
                     + " is reachable from the network, so tls.keystore must be set and anonymous must be false");
         }
-        String port = values.getOrDefault("http.port", "9665");
-        if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > MAX_PORT) {
-            throw invalid("http.port is \"" + port + "\", expected a number from 0 to " + MAX_PORT);
-        }
+        int port = reader.number("http.port", DEFAULT_PORT, 0, MAX_PORT);
         return new ConsoleSettings(
-                flag(values, "http.enabled", true),
+                reader.flag("http.enabled", true),
                 address,
-                Integer.parseInt(port),
+                port,
                 keystore.isEmpty() ? null : etc.resolve(keystore),
                 values.getOrDefault("tls.password", ""),
                 anonymous,
@@ -89,12 +91,6 @@ public record ConsoleSettings(
         } catch (UnknownHostException e) {
             throw invalid("http.address is \"" + text + "\", expected an address of this machine");
         }
-    }
-
-    private static boolean flag(Map<String, String> values, String key, boolean defaultValue) {
-        return SettingsFile.flag(values, key, defaultValue, problem -> {
-            throw invalid(problem);
-        });
     }
 
     static ConsoleException invalid(String problem) {
