@@ -3,6 +3,7 @@ package carousel.administration.internal;
 import carousel.api.cpg.GroupMember;
 import carousel.api.node.Node;
 import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ record ReplyPrinter(ClusterNodes names, boolean json) {
 
     /** Replaces control characters, so that text from other nodes cannot control the terminal. */
     static String printable(String text) {
-        return text.replaceAll("[\\p{Cc}&&[^\t]]", "?");
+        return Printable.maskedExcept(text, "\t");
     }
 
     void line(String text) {

@@ -9,6 +9,7 @@ import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.view.ConsoleReport;
 import carousel.console.internal.view.Timeline;
 import carousel.text.Json;
+import carousel.text.Printable;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -75,7 +76,7 @@ public final class IncidentArchive {
             for (int i = 0; i < charts.size(); i++) {
                 text.append(chartName(i) + ": " + charts.get(i).title() + "\n");
             }
-            return text.toString().replaceAll("[\\p{Cc}&&[^\n]]", "?");
+            return Printable.maskedExcept(text.toString(), "\n");
         }
     }
 
@@ -195,7 +196,7 @@ public final class IncidentArchive {
                         + "  " + names.get(id) + "  " + event.text())));
         return lines.stream()
                 .sorted()
-                .map(line -> line.replaceAll("\\p{Cc}", "?") + "\n")
+                .map(line -> Printable.masked(line) + "\n")
                 .collect(Collectors.joining());
     }
 
