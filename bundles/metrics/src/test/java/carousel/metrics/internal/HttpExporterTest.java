@@ -9,6 +9,7 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.totem.RingId;
+import carousel.itest.doubles.FakeCmap;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class HttpExporterTest {
     private static final String OPEN_METRICS = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
-    private final InMemoryCmap keys = new InMemoryCmap();
+    private final FakeCmap keys = new FakeCmap();
     private @Nullable FixedQuorum quorum;
     private List<MultiCollector> collectors =
             List.of(new MapCollector(keys), new QuorumCollector(() -> quorum, () -> quorum));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import carousel.api.cmap.CmapValue;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumInfo;
+import carousel.itest.doubles.FakeCmap;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -86,7 +87,7 @@ class MonitoringFilesTest {
     private static List<MultiCollector> collectors() {
         FixedQuorum quorum = new FixedQuorum(new VotequorumInfo(
                 new NodeVotes(1, NodeVotes.State.MEMBER, 1, 1, NodeVotes.DeviceFlags.NONE), 1, 1, 1, Set.of(), 0, ""));
-        InMemoryCmap cmap = new InMemoryCmap().with("runtime.members.1.ip", CmapValue.of("r(0) ip(192.0.2.1)"));
+        FakeCmap cmap = new FakeCmap().with("runtime.members.1.ip", CmapValue.of("r(0) ip(192.0.2.1)"));
         return MetricsComponent.collectors(
                 FixedNode.withLossyLink(), cmap, () -> quorum, () -> quorum, () -> SatelliteCollectorTest.OVERVIEW);
     }

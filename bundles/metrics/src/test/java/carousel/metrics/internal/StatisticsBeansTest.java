@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import carousel.api.cmap.CmapValue;
+import carousel.itest.doubles.FakeCmap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,7 +22,7 @@ class StatisticsBeansTest {
     private static final String TOTEM = "carousel:node=\"node1\",type=Totem";
 
     private final MBeanServer server = MBeanServerFactory.newMBeanServer();
-    private final InMemoryCmap keys = new InMemoryCmap().with("stats.srp.orf_token_rx", CmapValue.unsigned64(7));
+    private final FakeCmap keys = new FakeCmap().with("stats.srp.orf_token_rx", CmapValue.unsigned64(7));
     private final StatisticsBeans beans = new StatisticsBeans(keys, server, "node1");
 
     @AfterEach

@@ -1,15 +1,15 @@
 package carousel.shell.internal.cmapctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapEvent;
-import carousel.api.cmap.CmapListener;
+import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
-import carousel.shell.internal.support.FakeCmap;
+import carousel.itest.doubles.FakeCmap;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
 import java.io.ByteArrayOutputStream;
@@ -44,6 +44,7 @@ class CmapctlTest {
         cmap.icmap.put("test.f", new CmapValue.DecimalValue(CmapType.FLOAT, 1.5));
         cmap.icmap.put("test.one", CmapValue.unsigned16(77));
         cmap.icmap.put("test.s", CmapValue.of("a b"));
+        cmap.readOnlyKeys.add("totem.version");
         cmap.icmap.put("totem.version", CmapValue.unsigned32(2));
         cmap.stats.put("stats.srp.mcast_tx", CmapValue.unsigned64(-1));
     }
@@ -229,14 +230,12 @@ class CmapctlTest {
             }
         });
         tool.start();
-        assertTrue(cmap.followed.await(10, TimeUnit.SECONDS));
-        CmapListener follower = cmap.follower;
-        assertNotNull(follower);
+        assertTrue(cmap.tracked.await(10, TimeUnit.SECONDS));
         CmapValue one = CmapValue.unsigned32(1);
         CmapValue two = CmapValue.unsigned32(2);
-        follower.changed(new CmapEvent(CmapEvent.Kind.ADD, "demo.a", one, null));
-        follower.changed(new CmapEvent(CmapEvent.Kind.MODIFY, "demo.a", two, one));
-        follower.changed(new CmapEvent(CmapEvent.Kind.DELETE, "demo.a", null, two));
+        cmap.publish(CmapMap.ICMAP, new CmapEvent(CmapEvent.Kind.ADD, "demo.a", one, null));
+        cmap.publish(CmapMap.ICMAP, new CmapEvent(CmapEvent.Kind.MODIFY, "demo.a", two, one));
+        cmap.publish(CmapMap.ICMAP, new CmapEvent(CmapEvent.Kind.DELETE, "demo.a", null, two));
         String expected =
                 "Type \"q\" to finish\ncreate> demo.a (u32) = 1\nmodify> demo.a (u32) = 2\ndelete> demo.a (u32) = 2\n";
         while (out.size() < expected.length()) {
@@ -245,6 +244,6 @@ class CmapctlTest {
         tool.interrupt();
         tool.join();
         assertEquals(expected + "interrupted", out.toString(StandardCharsets.UTF_8));
-        assertNull(cmap.follower, "the track is closed");
+        assertFalse(cmap.isTracked(), "the track is closed");
     }
 }

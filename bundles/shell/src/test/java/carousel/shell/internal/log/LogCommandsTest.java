@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.log.RecentLog;
+import carousel.itest.doubles.FakeCmap;
 import carousel.shell.internal.command.Services;
-import carousel.shell.internal.support.FakeCmap;
 import carousel.shell.internal.support.TestShell;
 import java.time.ZoneOffset;
 import java.util.List;
