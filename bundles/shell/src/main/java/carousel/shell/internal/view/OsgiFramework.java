@@ -21,14 +21,14 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.framework.wiring.BundleRevision;
 
 /** The framework that this bundle runs in. */
-public final class OsgiFramework implements Framework {
+public final class OsgiFramework {
     private final BundleContext context;
 
     public OsgiFramework(BundleContext context) {
         this.context = context;
     }
 
-    @Override
+    /** Returns the providers of all installed bundles, sorted by kind and name. */
     public List<Provider> providers() {
         List<Provider> found = new ArrayList<>();
         services(Kind.TRANSPORT, TransportProvider.class, TransportProvider::name, found);
@@ -47,7 +47,10 @@ public final class OsgiFramework implements Framework {
         return found;
     }
 
-    @Override
+    /**
+     * Returns the cluster services of all installed bundles, sorted by id and then registration order. Unregistered
+     * services have no id and come last, sorted by name.
+     */
     public List<InstalledService> clusterServices() {
         List<InstalledService> found = new ArrayList<>();
         each(
@@ -139,7 +142,7 @@ public final class OsgiFramework implements Framework {
      * Returns the bundles that are not part of the distribution. The launcher installs the distribution's bundles with
      * a {@code reference:} location, which tells them apart.
      */
-    @Override
+    /** Returns the bundles that are not part of the distribution, sorted by id. */
     public List<DeployedBundle> deployed() {
         return Stream.of(context.getBundles())
                 .filter(bundle -> bundle.getBundleId() != Constants.SYSTEM_BUNDLE_ID
@@ -154,7 +157,6 @@ public final class OsgiFramework implements Framework {
                 .toList();
     }
 
-    @Override
     public List<String> bundleNames() {
         return Stream.of(context.getBundles())
                 .map(OsgiFramework::symbolicName)

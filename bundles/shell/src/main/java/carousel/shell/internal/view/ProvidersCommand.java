@@ -30,15 +30,11 @@ public final class ProvidersCommand {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
 
-    private final Framework framework;
+    private final OsgiFramework framework;
 
     @Activate
     public ProvidersCommand(BundleContext context) {
-        this(new OsgiFramework(context));
-    }
-
-    ProvidersCommand(Framework framework) {
-        this.framework = framework;
+        framework = new OsgiFramework(context);
     }
 
     @Descriptor(Usage.PROVIDERS)
