@@ -11,6 +11,8 @@ import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.PendingRequests;
 import carousel.api.cpg.SendQueue;
 import carousel.text.log.Futures;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -60,12 +62,12 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
 
     /** Identifies a message uniquely, also across restarts. */
     private record Stamp(long incarnation, long number) {
-        static Stamp read(ByteBuffer bytes) {
+        static Stamp read(Decoder bytes) {
             return new Stamp(bytes.getLong(), bytes.getLong());
         }
 
-        Wire write(Wire wire) {
-            return wire.putLong(incarnation).putLong(number);
+        Encoder write(Encoder out) {
+            return out.putLong(incarnation).putLong(number);
         }
     }
 
@@ -140,17 +142,15 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         return replies;
     }
 
-    private static Wire encode(Collection<GroupMember> receivers, PeerRequest request) {
-        Wire names = new Wire();
-        receivers.forEach(names::put);
-        return request.write(new Wire().put(REQUEST).put(names.buffer()));
+    private static Encoder encode(Collection<GroupMember> receivers, PeerRequest request) {
+        return request.write(new Encoder().putInt(REQUEST).putBytes(PeerFields.encodeMembers(receivers)));
     }
 
-    private synchronized Stamp send(Wire body) {
+    private synchronized Stamp send(Encoder body) {
         Stamp stamp = new Stamp(incarnation, ++sent);
         if (session != null && sendQueue != null) {
             sendQueue.send(cipher.encrypt(
-                    session.self(), stamp.write(new Wire()).put(body.buffer()).buffer()));
+                    session.self(), stamp.write(new Encoder()).putBytes(body.toBuffer()).toBuffer()));
         }
         return stamp;
     }
@@ -164,7 +164,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         if (!newMembers.isEmpty()) {
             long challenge = random.nextLong();
             newMembers.forEach(member -> challenged.put(member, challenge));
-            send(new Wire().put(CHALLENGE).putLong(challenge));
+            send(new Encoder().putInt(CHALLENGE).putLong(challenge));
         }
     }
 
@@ -196,17 +196,17 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
             return;
         }
         try {
-            received(session.self(), listener, sender, message);
+            received(session.self(), listener, sender, new Decoder(message));
         } catch (BufferUnderflowException e) {
             LOG.warn("Dropped a truncated message from member {} of the group {}", sender, GROUP);
         }
     }
 
-    private void received(GroupMember self, Listener receiver, GroupMember sender, ByteBuffer message) {
+    private void received(GroupMember self, Listener receiver, GroupMember sender, Decoder message) {
         Stamp stamp = Stamp.read(message);
-        ByteBuffer body = Wire.bytes(message);
+        Decoder body = new Decoder(message.getBuffer());
         switch (body.getInt()) {
-            case CHALLENGE -> send(new Wire().put(PROOF).putLong(body.getLong()));
+            case CHALLENGE -> send(new Encoder().putInt(PROOF).putLong(body.getLong()));
             case PROOF -> {
                 if (challenged.remove(sender, body.getLong())) {
                     lastStamps.put(sender, stamp);
@@ -216,7 +216,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
             }
             case REQUEST -> {
                 if (admit(sender, stamp)
-                        && Wire.list(Wire.bytes(body), Wire::member).contains(self)) {
+                        && PeerFields.decodeMembers(body.getBuffer()).contains(self)) {
                     requested(receiver, sender, stamp, body);
                 }
             }
@@ -240,8 +240,8 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         return true;
     }
 
-    private void requested(Listener receiver, GroupMember sender, Stamp stamp, ByteBuffer body) {
-        Consumer<PeerReply> respond = reply -> send(reply.write(stamp.write(new Wire().put(REPLY))));
+    private void requested(Listener receiver, GroupMember sender, Stamp stamp, Decoder body) {
+        Consumer<PeerReply> respond = reply -> send(reply.write(stamp.write(new Encoder().putInt(REPLY))));
         try {
             receiver.requested(sender, PeerRequest.read(body), respond);
         } catch (IllegalArgumentException | BufferUnderflowException e) {

@@ -1,5 +1,7 @@
 package carousel.administration.internal;
 
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Locale;
@@ -17,7 +19,7 @@ sealed interface CatalogueEntry {
 
     boolean isRemoved();
 
-    Wire write(Wire wire);
+    Encoder write(Encoder out);
 
     /** A bundle for all nodes. The digest identifies the jar, and is empty if the bundle is undeployed. */
     record Deployed(EntryRevision revision, String name, String version, String digest) implements CatalogueEntry {
@@ -32,8 +34,8 @@ sealed interface CatalogueEntry {
         }
 
         @Override
-        public Wire write(Wire wire) {
-            return wire.put("bundle").put(name).put(version).put(digest);
+        public Encoder write(Encoder out) {
+            return out.putString("bundle").putString(name).putString(version).putString(digest);
         }
     }
 
@@ -56,26 +58,26 @@ sealed interface CatalogueEntry {
         }
 
         @Override
-        public Wire write(Wire wire) {
-            wire.put(value == null ? "unset" : "set").put(group).put(pid).put(key);
-            return value == null ? wire : wire.put(value);
+        public Encoder write(Encoder out) {
+            out.putString(value == null ? "unset" : "set").putString(group).putString(pid).putString(key);
+            return value == null ? out : out.putString(value);
         }
     }
 
     static ByteBuffer encode(Collection<? extends CatalogueEntry> entries) {
-        Wire wire = new Wire();
+        Encoder out = new Encoder();
         entries.forEach(entry -> entry.write(
-                wire.putLong(entry.revision().millis()).put(entry.revision().nodeId())));
-        return wire.buffer();
+                out.putLong(entry.revision().millis()).putInt(entry.revision().nodeId())));
+        return out.toBuffer();
     }
 
-    static CatalogueEntry read(ByteBuffer bytes) {
+    static CatalogueEntry read(Decoder bytes) {
         EntryRevision revision = new EntryRevision(bytes.getLong(), bytes.getInt());
-        String kind = Wire.text(bytes);
+        String kind = bytes.getString();
         return switch (kind) {
-            case "bundle" -> new Deployed(revision, Wire.text(bytes), Wire.text(bytes), Wire.text(bytes));
-            case "set" -> new Setting(revision, Wire.text(bytes), Wire.text(bytes), Wire.text(bytes), Wire.text(bytes));
-            case "unset" -> new Setting(revision, Wire.text(bytes), Wire.text(bytes), Wire.text(bytes), null);
+            case "bundle" -> new Deployed(revision, bytes.getString(), bytes.getString(), bytes.getString());
+            case "set" -> new Setting(revision, bytes.getString(), bytes.getString(), bytes.getString(), bytes.getString());
+            case "unset" -> new Setting(revision, bytes.getString(), bytes.getString(), bytes.getString(), null);
             default -> throw new IllegalArgumentException("unknown entry type \"" + kind + "\"");
         };
     }

@@ -4,6 +4,7 @@ import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.administration.internal.CatalogueEntry.Setting;
 import carousel.api.cpg.GroupMember;
 import carousel.api.process.DaemonThreads;
+import carousel.text.wire.Encoder;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
 
     private PeerReply handle(GroupMember sender, PeerRequest request) throws AdministrationException, InterruptedException {
         if (request instanceof PeerRequest.Latest) {
-            return PeerReply.of(new Wire().putLong(catalogue.latestMillis()).buffer());
+            return PeerReply.of(new Encoder().putLong(catalogue.latestMillis()).toBuffer());
         } else if (request instanceof PeerRequest.Adopt adopt) {
             return adopt(adopt.entries());
         } else if (request instanceof PeerRequest.Inspect inspect) {
@@ -137,7 +138,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         } else if (own == null) {
             throw new AdministrationException("the node was disconnected during the change; run the command again");
         } else if (request instanceof PeerRequest.Chunk chunk) {
-            own.jar.writeBytes(Wire.array(chunk.bytes()));
+            own.jar.writeBytes(PeerFields.array(chunk.bytes()));
         } else if (request instanceof PeerRequest.Check) {
             store.saveJar(own.change.digest(), own.jar.toByteArray());
             bundles.check(own.change);
@@ -281,7 +282,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
                 chunk = Objects.requireNonNull(
                         peers.request(List.of(peer), new PeerRequest.Fetch(digest, jar.size()), FETCH_TIMEOUT)
                                 .get(peer));
-                jar.writeBytes(Wire.array(chunk.content()));
+                jar.writeBytes(PeerFields.array(chunk.content()));
             } while (chunk.content().hasRemaining() && jar.size() <= BundleFile.MAX_BYTES);
             try {
                 if (chunk.isDone()) {

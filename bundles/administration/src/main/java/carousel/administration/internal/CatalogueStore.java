@@ -46,7 +46,7 @@ final class CatalogueStore {
         }
         try (InputStream file = Files.newInputStream(catalogue);
                 InputStream content = new GZIPInputStream(file)) {
-            return Wire.list(ByteBuffer.wrap(content.readAllBytes()), CatalogueEntry::read);
+            return PeerFields.decodeAll(ByteBuffer.wrap(content.readAllBytes()), CatalogueEntry::read);
         } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
             throw new AdministrationException(catalogue + " cannot be read (" + FileErrors.reason(e)
                     + "); delete the file, and the node fetches the catalogue from the other nodes");
@@ -58,7 +58,7 @@ final class CatalogueStore {
             // The file is compressed only because gzip adds a checksum.
             ByteArrayOutputStream compressed = new ByteArrayOutputStream();
             try (OutputStream content = new GZIPOutputStream(compressed)) {
-                content.write(Wire.array(CatalogueEntry.encode(entries)));
+                content.write(PeerFields.array(CatalogueEntry.encode(entries)));
             }
             AtomicFiles.writeDurable(catalogue, compressed.toByteArray());
         } catch (IOException e) {

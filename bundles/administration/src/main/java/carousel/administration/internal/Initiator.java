@@ -56,7 +56,7 @@ final class Initiator {
     ChangeOutcome deploy(BundleFile file, Consumer<GroupMember> progress)
             throws AdministrationException, InterruptedException {
         Deployed change = new Deployed(
-                nextRevision(), file.name(), file.version(), BundleFile.digest(Wire.array(file.content())));
+                nextRevision(), file.name(), file.version(), BundleFile.digest(PeerFields.array(file.content())));
         catalogue.requireCapacity(List.of(change));
         return new Rollout(peers, nodes(), stepTimeout, change).run(file.content(), isQuorate, progress);
     }

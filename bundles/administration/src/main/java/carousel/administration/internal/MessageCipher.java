@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.List;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
@@ -65,7 +66,7 @@ final class MessageCipher {
         byte[] nonce = new byte[NONCE_BYTES];
         nonces.nextBytes(nonce);
         try {
-            byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, sender, nonce).doFinal(Wire.array(message));
+            byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, sender, nonce).doFinal(PeerFields.array(message));
             return ByteBuffer.allocate(NONCE_BYTES + encrypted.length)
                     .put(nonce)
                     .put(encrypted)
@@ -81,7 +82,7 @@ final class MessageCipher {
         if (encrypted.remaining() < NONCE_BYTES + TAG_BYTES) {
             return null;
         }
-        byte[] bytes = Wire.array(encrypted);
+        byte[] bytes = PeerFields.array(encrypted);
         try {
             return ByteBuffer.wrap(cipher(Cipher.DECRYPT_MODE, sender, Arrays.copyOf(bytes, NONCE_BYTES))
                     .doFinal(bytes, NONCE_BYTES, bytes.length - NONCE_BYTES));
@@ -93,7 +94,7 @@ final class MessageCipher {
     private Cipher cipher(int mode, GroupMember sender, byte[] nonce) throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
-        cipher.updateAAD(new Wire().put(sender).buffer());
+        cipher.updateAAD(PeerFields.encodeMembers(List.of(sender)));
         return cipher;
     }
 }

@@ -1,5 +1,7 @@
 package carousel.administration.internal;
 
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -26,12 +28,12 @@ record PeerReply(int status, ByteBuffer content, String problem) {
         return problems.isEmpty() ? DONE : failed(String.join("; ", problems));
     }
 
-    static PeerReply read(ByteBuffer bytes) {
-        return new PeerReply(bytes.getInt(), Wire.bytes(bytes), Wire.text(bytes));
+    static PeerReply read(Decoder bytes) {
+        return new PeerReply(bytes.getInt(), bytes.getBuffer(), bytes.getString());
     }
 
-    Wire write(Wire wire) {
-        return wire.put(status).put(content).put(problem);
+    Encoder write(Encoder out) {
+        return out.putInt(status).putBytes(content).putString(problem);
     }
 
     boolean isDone() {

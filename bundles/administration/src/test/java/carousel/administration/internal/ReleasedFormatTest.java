@@ -3,6 +3,8 @@ package carousel.administration.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cpg.GroupMember;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +27,8 @@ class ReleasedFormatTest {
     }
 
     private static void assertFormat(PeerRequest request, String hex) {
-        assertEquals(bytes(hex), request.write(new Wire()).buffer());
-        assertEquals(request, PeerRequest.read(bytes(hex)));
+        assertEquals(bytes(hex), request.write(new Encoder()).toBuffer());
+        assertEquals(request, PeerRequest.read(new Decoder(bytes(hex))));
     }
 
     @Test
@@ -52,8 +54,8 @@ class ReleasedFormatTest {
     void replyIsUnchanged() {
         PeerReply reply = new PeerReply(7, bytes("0102"), "no");
         ByteBuffer released = bytes("00000007000000020102000000026e6f");
-        assertEquals(released, reply.write(new Wire()).buffer());
-        assertEquals(reply, PeerReply.read(released));
+        assertEquals(released, reply.write(new Encoder()).toBuffer());
+        assertEquals(reply, PeerReply.read(new Decoder(released)));
     }
 
     @Test

@@ -193,7 +193,7 @@ class RolloutTest extends ThreeNodes {
 
     private Path jarOnNode2(String version) {
         return new CatalogueStore(directory.resolve("node2"))
-                .jar(BundleFile.digest(Wire.array(file(version).content())));
+                .jar(BundleFile.digest(PeerFields.array(file(version).content())));
     }
 
     private ChangeOutcome deploy(int initiator, String version) throws Exception {

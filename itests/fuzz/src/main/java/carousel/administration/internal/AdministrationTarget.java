@@ -4,6 +4,8 @@ import carousel.api.cpg.GroupMember;
 import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -34,10 +36,10 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
         group.togglePeer();
         ByteBuffer challenge = Objects.requireNonNull(
                 KEY.decrypt(LoopbackGroup.SELF, group.drain().get(0)));
-        send(new Wire()
-                .put(PROOF)
+        send(new Encoder()
+                .putInt(PROOF)
                 .putLong(challenge.getLong(challenge.limit() - Long.BYTES))
-                .buffer());
+                .toBuffer());
         Violation.require(peers.all().contains(LoopbackGroup.PEER), "the peer with the key was not accepted");
     }
 
@@ -60,7 +62,7 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
     }
 
     private void send(ByteBuffer body) {
-        ByteBuffer message = new Wire().putLong(1).putLong(++sent).put(body).buffer();
+        ByteBuffer message = new Encoder().putLong(1).putLong(++sent).putBytes(body).toBuffer();
         group.deliver(KEY.encrypt(LoopbackGroup.PEER, message));
     }
 
@@ -71,7 +73,7 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
             var unused = catalogue.merge(adopt.entries());
         }
         Violation.require(
-                PeerRequest.read(request.write(new Wire()).buffer()).equals(request), "a request changes when encoded");
+                PeerRequest.read(new Decoder(request.write(new Encoder()).toBuffer())).equals(request), "a request changes when encoded");
         reply.accept(PeerReply.DONE);
     }
 
@@ -86,18 +88,18 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
         EntryRevision revision = new EntryRevision(1000, 2);
         CatalogueEntry.Deployed bundle = new CatalogueEntry.Deployed(revision, "shop", "1.0.0", "ab12");
         CatalogueEntry.Setting setting = new CatalogueEntry.Setting(revision, "all", "shop", "port", "80");
-        ByteBuffer receivers = new Wire().put(LoopbackGroup.SELF).buffer();
-        Stream<Wire> requests = Stream.of(
+        ByteBuffer receivers = PeerFields.encodeMembers(List.of(LoopbackGroup.SELF));
+        Stream<Encoder> requests = Stream.of(
                         new PeerRequest.Begin(bundle),
                         new PeerRequest.Chunk(ByteBuffer.allocate(8)),
                         new PeerRequest.End(1000),
                         new PeerRequest.Adopt(List.of(bundle, setting)),
                         new PeerRequest.Fetch("ab12", 0),
                         new PeerRequest.Run(1, "status", 10))
-                .map(request -> request.write(new Wire().put(REQUEST).put(receivers)));
-        Wire reply = PeerReply.DONE.write(new Wire().put(REPLY).putLong(1).putLong(1));
+                .map(request -> request.write(new Encoder().putInt(REQUEST).putBytes(receivers)));
+        Encoder reply = PeerReply.DONE.write(new Encoder().putInt(REPLY).putLong(1).putLong(1));
         return Stream.concat(requests, Stream.of(reply))
-                .map(body -> GroupInput.of(body.buffer()))
+                .map(body -> GroupInput.of(body.toBuffer()))
                 .toList();
     }
 }
