@@ -1,6 +1,5 @@
 package carousel.administration.internal;
 
-import carousel.api.CorosyncException;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
@@ -10,6 +9,7 @@ import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.PendingRequests;
 import carousel.api.cpg.SendQueue;
+import carousel.text.group.RejoiningSession;
 import carousel.text.log.Futures;
 import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -71,7 +73,11 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         }
     }
 
-    private final Function<GroupListener, CpgSession> group;
+    private final Function<GroupListener, CpgSession> joiner;
+
+    /** Its lock is taken while this object's is held, so {@link #joiner} must not call this object. */
+    private final RejoiningSession group;
+
     private final MessageCipher cipher;
     private final RandomGenerator random;
     private final long incarnation;
@@ -86,9 +92,18 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     private @Nullable SendQueue sendQueue;
     private long sent;
 
-    /** @param group joins the administration process group with the given listener */
-    AuthenticatedPeers(Function<GroupListener, CpgSession> group, MessageCipher cipher, RandomGenerator random) {
-        this.group = group;
+    /** @param joiner joins the administration process group with the given listener */
+    AuthenticatedPeers(Function<GroupListener, CpgSession> joiner, MessageCipher cipher, RandomGenerator random) {
+        this(joiner, (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS).execute(task), cipher, random);
+    }
+
+    AuthenticatedPeers(
+            Function<GroupListener, CpgSession> joiner,
+            RejoiningSession.Scheduler rejoins,
+            MessageCipher cipher,
+            RandomGenerator random) {
+        this.joiner = joiner;
+        this.group = new RejoiningSession(this, rejoins, LOG);
         this.cipher = cipher;
         this.random = random;
         this.incarnation = random.nextLong();
@@ -96,12 +111,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
 
     synchronized void join(Listener newListener) {
         listener = newListener;
-        joinGroup();
-    }
-
-    private void joinGroup() {
-        session = group.apply(this);
-        sendQueue = new SendQueue(session::multicast);
+        group.join(joiner);
     }
 
     /** Returns the peers, including this node, in ascending order. */
@@ -157,6 +167,13 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
 
     @Override
     public synchronized void membershipChanged(GroupChange change) {
+        if (session == null) { // The first event of a session is its own join.
+            session = group.current();
+            if (session == null) {
+                return;
+            }
+            sendQueue = new SendQueue(session::multicast);
+        }
         change.left().forEach(gone -> forget(gone.member()));
         List<GroupMember> newMembers = change.members().stream()
                 .filter(member -> !lastStamps.containsKey(member) && !challenged.containsKey(member))
@@ -249,27 +266,21 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         }
     }
 
-    /** Joins again after the cpg service has ended the session, for example because its backlog was too large. */
+    /** Forgets all peers. They authenticate again when this node has rejoined. */
     @Override
     public synchronized void sessionEnded(String reason) {
-        if (session == null) {
-            return;
-        }
-        close();
-        try {
-            joinGroup();
-            LOG.warn("Rejoined the group {} after the session ended: {}", GROUP, reason);
-        } catch (CorosyncException e) {
-            LOG.debug("Left the group {}: {}", GROUP, reason);
-        }
+        LOG.warn("Rejoining the group {}, because the session ended: {}", GROUP, reason);
+        forgetSession();
     }
 
     @Override
     public synchronized void close() {
-        if (session != null) {
-            session.close();
-            session = null;
-        }
+        group.close();
+        forgetSession();
+    }
+
+    private void forgetSession() {
+        session = null;
         challenged.clear();
         all().forEach(this::forget);
     }

@@ -10,6 +10,7 @@ import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.PendingRequests;
 import carousel.console.internal.view.ConsoleReport;
+import carousel.text.group.RejoiningSession;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,24 +75,36 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
     private final Executor handlerThreads;
     private final AtomicLong numbers;
     private final PendingRequests<Integer, Response> calls = new PendingRequests<>(Runnable::run);
-    private final CompletableFuture<CpgSession> session = new CompletableFuture<>();
+    private final RejoiningSession session;
+    private final CompletableFuture<Integer> self = new CompletableFuture<>();
 
     /**
      * @param firstNumber where the numbering of requests starts. It must exceed the numbers that this node used before
      *     its console restarted, because responses to those requests may still arrive
      */
     public ConsolePeers(Handler handler, Executor handlerThreads, long firstNumber) {
+        this(handler, handlerThreads, firstNumber, (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS).execute(task));
+    }
+
+    ConsolePeers(Handler handler, Executor handlerThreads, long firstNumber, RejoiningSession.Scheduler rejoins) {
+        session = new RejoiningSession(this, rejoins, LOG);
         this.handler = handler;
         this.handlerThreads = handlerThreads;
         numbers = new AtomicLong(firstNumber);
     }
 
+    /** Joins the group, and joins it again whenever the session ends. */
     public void join(Cpg cpg) {
-        session.complete(cpg.join(GROUP, this));
+        session.join(listener -> {
+            CpgSession joined = cpg.join(GROUP, listener);
+            self.complete(joined.self().nodeId());
+            return joined;
+        });
     }
 
+    /** Returns this node's id, which is known after the first join. */
     public int self() {
-        return session.join().self().nodeId();
+        return Blocking.result(self);
     }
 
     /** Returns the ids of the nodes that run a console. */
@@ -134,8 +148,7 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
     }
 
     private CompletableFuture<Void> send(Kind kind, int nodeId, long number, byte[] body) {
-        return session.join()
-                .multicast(ByteBuffer.allocate(HEADER_BYTES + body.length)
+        return session.multicast(ByteBuffer.allocate(HEADER_BYTES + body.length)
                         .put(kind.code)
                         .putInt(nodeId)
                         .putLong(number)
@@ -197,15 +210,13 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
 
     @Override
     public void sessionEnded(String reason) {
-        LOG.warn(
-                "The console has lost contact with the other nodes. Restart its bundle to reconnect. Cause: {}",
-                reason);
+        LOG.warn("The console has lost contact with the other nodes and is reconnecting. Cause: {}", reason);
         calls.setPeers(Set.of());
     }
 
     @Override
     public void close() {
-        session.join().close();
+        session.close();
         calls.setPeers(Set.of());
     }
 }
