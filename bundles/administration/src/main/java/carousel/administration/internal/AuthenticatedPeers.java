@@ -85,12 +85,16 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     // All guarded by this.
     private final Map<GroupMember, Long> challenged = new HashMap<>();
     private final SortedMap<GroupMember, Stamp> lastStamps = new TreeMap<>();
+    /** The value of {@link #admissions} with which each peer last authenticated. */
+    private final Map<GroupMember, Long> admittedAt = new HashMap<>();
+
     private final Set<Integer> warnedNodes = new HashSet<>();
     private final PendingRequests<GroupMember, PeerReply> requests = new PendingRequests<>(Runnable::run);
     private @Nullable CpgSession session;
     private @Nullable Listener listener;
     private @Nullable SendQueue sendQueue;
     private long sent;
+    private long admissions;
 
     /** @param joiner joins the administration process group with the given listener */
     AuthenticatedPeers(Function<GroupListener, CpgSession> joiner, MessageCipher cipher, RandomGenerator random) {
@@ -135,12 +139,54 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
      */
     SortedMap<GroupMember, PeerReply> request(Collection<GroupMember> receivers, PeerRequest request, Duration timeout)
             throws InterruptedException {
+        return awaitReplies(open(receivers, request), receivers, timeout);
+    }
+
+    /** Returns the current point in the sequence of authentications, for {@link #requestIfConnectedSince}. */
+    synchronized long mark() {
+        return admissions;
+    }
+
+    /**
+     * Works like {@link #request} if every receiver has been a peer ever since the mark. Otherwise sends nothing and
+     * returns null.
+     */
+    @Nullable
+    SortedMap<GroupMember, PeerReply> requestIfConnectedSince(
+            long mark, Collection<GroupMember> receivers, PeerRequest request, Duration timeout)
+            throws InterruptedException {
         PendingRequests<GroupMember, PeerReply>.Request pending;
         synchronized (this) {
-            long number = send(encode(receivers, request)).number;
-            pending = requests.open(number);
-            requests.expect(number, receivers);
+            if (receivers.stream().anyMatch(peer -> admittedAt.getOrDefault(peer, Long.MAX_VALUE) > mark)) {
+                return null;
+            }
+            pending = open(receivers, request);
         }
+        return awaitReplies(pending, receivers, timeout);
+    }
+
+    /**
+     * Throws if every receiver of a change, including this node, counts as having left. This node's session has then
+     * ended, and it cannot know whether the request reached any node.
+     */
+    static void requireKnownOutcome(Map<GroupMember, PeerReply> replies) throws AdministrationException {
+        if (replies.values().stream().allMatch(NODE_LEFT::equals)) {
+            throw new AdministrationException("This node lost contact with the administration group, so the change may"
+                    + " or may not have taken effect; run the command again.");
+        }
+    }
+
+    private synchronized PendingRequests<GroupMember, PeerReply>.Request open(
+            Collection<GroupMember> receivers, PeerRequest request) {
+        long number = send(encode(receivers, request)).number;
+        PendingRequests<GroupMember, PeerReply>.Request pending = requests.open(number);
+        requests.expect(number, receivers);
+        return pending;
+    }
+
+    private static SortedMap<GroupMember, PeerReply> awaitReplies(
+            PendingRequests<GroupMember, PeerReply>.Request pending, Collection<GroupMember> receivers, Duration timeout)
+            throws InterruptedException {
         try (pending) {
             // Receivers that have not replied are reported as failed below.
             var unused = Futures.tryAwait(pending.result(), timeout);
@@ -187,6 +233,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
 
     private void forget(GroupMember member) {
         challenged.remove(member);
+        admittedAt.remove(member);
         if (lastStamps.remove(member) != null && listener != null) {
             listener.left(member);
         }
@@ -227,6 +274,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
             case PROOF -> {
                 if (challenged.remove(sender, body.getLong())) {
                     lastStamps.put(sender, stamp);
+                    admittedAt.put(sender, ++admissions);
                     requests.setPeers(lastStamps.keySet());
                     receiver.joined(sender);
                 }

@@ -117,7 +117,9 @@ final class Initiator {
     }
 
     private ChangeOutcome adopt(List<Setting> changes) throws AdministrationException, InterruptedException {
-        return new ChangeOutcome(true, peers.request(nodes(), new PeerRequest.Adopt(changes), stepTimeout));
+        SortedMap<GroupMember, PeerReply> replies = peers.request(nodes(), new PeerRequest.Adopt(changes), stepTimeout);
+        AuthenticatedPeers.requireKnownOutcome(replies);
+        return new ChangeOutcome(true, replies);
     }
 
     /**
@@ -128,8 +130,7 @@ final class Initiator {
         long latestMillis = peers.request(nodes(), new PeerRequest.Latest(), stepTimeout).values().stream()
                 .filter(PeerReply::isDone)
                 .mapToLong(reply -> reply.content().getLong(0))
-                .max()
-                .orElse(0);
+                .reduce(catalogue.latestMillis(), Math::max); // If the session ends, not even this node replies.
         if (!isQuorate.getAsBoolean()) {
             throw new AdministrationException("This node has no quorum, so nothing was changed.");
         }

@@ -27,18 +27,18 @@ final class Rollout {
     }
 
     /** Runs the rollout, and calls {@code progress} for each node that has applied the change. */
-    ChangeOutcome run(ByteBuffer jar, BooleanSupplier isQuorate, Consumer<GroupMember> progress) throws InterruptedException {
+    ChangeOutcome run(ByteBuffer jar, BooleanSupplier isQuorate, Consumer<GroupMember> progress)
+            throws AdministrationException, InterruptedException {
+        long beginning = peers.mark();
         PeerRequest end = new PeerRequest.End(change.revision().millis());
         boolean isAdopted;
         try {
             isAdopted = step(nodes, new PeerRequest.Begin(change))
                     && (change.isRemoved() || sendAndCheck(jar))
                     && applyInTurn(progress)
-                    && isStillQuorate(isQuorate);
-            if (isAdopted) {
-                step(nodes, new PeerRequest.Adopt(List.of(change)));
-            }
-        } catch (InterruptedException | RuntimeException e) {
+                    && isStillQuorate(isQuorate)
+                    && commit(beginning);
+        } catch (AdministrationException | InterruptedException | RuntimeException e) {
             peers.sendOneWay(nodes, end);
             throw e;
         }
@@ -79,10 +79,31 @@ final class Rollout {
         return false;
     }
 
+    /**
+     * Commits the change, unless a node has been disconnected since the beginning. Such a node has rolled back and
+     * deleted the jar. If only such nodes adopted the change, none could run the new bundle, and they would delete the
+     * old one.
+     */
+    private boolean commit(long beginning) throws AdministrationException, InterruptedException {
+        SortedMap<GroupMember, PeerReply> received =
+                peers.requestIfConnectedSince(beginning, nodes, new PeerRequest.Adopt(List.of(change)), stepTimeout);
+        if (received == null) {
+            replies.replaceAll(
+                    (node, reply) -> PeerReply.failed("a node was disconnected during the change; run the command again"));
+            return false;
+        }
+        AuthenticatedPeers.requireKnownOutcome(received);
+        addReplies(received);
+        return true;
+    }
+
     private boolean step(List<GroupMember> recipients, PeerRequest request) throws InterruptedException {
-        peers.request(recipients, request, stepTimeout)
-                .forEach((node, reply) -> replies.merge(node, reply, Rollout::both));
+        addReplies(peers.request(recipients, request, stepTimeout));
         return replies.values().stream().allMatch(PeerReply::isDone);
+    }
+
+    private void addReplies(SortedMap<GroupMember, PeerReply> received) {
+        received.forEach((node, reply) -> replies.merge(node, reply, Rollout::both));
     }
 
     private static PeerReply both(PeerReply earlier, PeerReply later) {
