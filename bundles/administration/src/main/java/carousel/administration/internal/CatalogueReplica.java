@@ -55,6 +55,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
     private List<Deployed> applied = List.of();
 
     private Map<String, String> bundleProblems = Map.of();
+    private Set<String> bundlesWithoutJar = Set.of();
     private Map<String, String> configurationProblems = Map.of();
     private boolean isSaved = true;
 
@@ -194,6 +195,9 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         } finally {
             applyEntries(adopted); // even if saving failed: after a restart, peers resend the entries
         }
+        if (adopted.isEmpty() && entries.stream().anyMatch(entry -> bundlesWithoutJar.contains(entry.subject()))) {
+            runBundles(); // The sender may have just fetched the jar.
+        }
         Set<String> problems = new TreeSet<>();
         for (CatalogueEntry entry : entries) {
             if (entry instanceof Setting setting && configurationProblems.containsKey(setting.pid())) {
@@ -250,13 +254,22 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         Map<String, String> missing = new HashMap<>();
         for (Deployed bundle : wanted) {
             if (!bundles.isRunning(bundle) && !store.has(bundle.digest())) {
-                fetch(bundle.digest()).ifPresent(problem -> missing.put(bundle.name(), problem));
+                fetch(bundle.digest())
+                        .ifPresentOrElse(problem -> missing.put(bundle.name(), problem), () -> announceJar(bundle));
             }
         }
+        bundlesWithoutJar = missing.keySet();
         Map<String, String> before = bundleProblems;
         bundleProblems = new TreeMap<>(bundles.run(wanted));
         bundleProblems.putAll(missing);
         return PeerReply.ofProblems(logNew(before, bundleProblems));
+    }
+
+    /** Sends a committed entry again, so that the peers that have failed to fetch its jar try again. */
+    private void announceJar(Deployed bundle) {
+        if (catalogue.entries().contains(bundle)) {
+            peers.sendOneWay(peers.all(), new PeerRequest.Adopt(List.of(bundle)));
+        }
     }
 
     private static List<String> logNew(Map<String, String> before, Map<String, String> now) {
