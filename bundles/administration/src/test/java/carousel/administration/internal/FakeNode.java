@@ -1,6 +1,7 @@
 package carousel.administration.internal;
 
 import carousel.administration.internal.CatalogueEntry.Deployed;
+import carousel.itest.doubles.SimulatedGroup;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -29,6 +31,7 @@ public final class FakeNode implements BundleRunner, Configurations {
     volatile boolean rejects;
     volatile Predicate<String> startsVersion = version -> true;
     volatile BooleanSupplier isQuorate;
+    volatile Executor rejoins;
     volatile long clockMillis = 1000;
 
     private final int id;
@@ -36,14 +39,17 @@ public final class FakeNode implements BundleRunner, Configurations {
     private final List<String> events;
     private final CommandProcessorImpl shell = new CommandProcessorImpl();
 
-    FakeNode(FakeGroup group, int id, String key, Path directory, List<String> events) throws AdministrationException {
+    FakeNode(SimulatedGroup group, int id, String key, Path directory, List<String> events) throws AdministrationException {
         this.id = id;
         this.events = events;
-        isQuorate = () -> group.isInMajority(id);
+        isQuorate = () -> group.ring(id).stream().filter(member -> member <= 3).count() >= 2;
+        rejoins = group.executor();
         store = new CatalogueStore(directory);
         List.of("note", "hang", "flood").forEach(command -> shell.addCommand("test", this, command));
+        // The process id is the same after a restart, as in a container.
         peers = new AuthenticatedPeers(
-                listener -> group.join(id, listener),
+                listener -> group.cpg(id, 1).join(AuthenticatedPeers.GROUP, listener),
+                (task, delayNanos) -> rejoins.execute(task),
                 new MessageCipher(key.getBytes(StandardCharsets.UTF_8)),
                 new SecureRandom());
         participant = new CatalogueReplica(peers, store, this, this, new RemoteCommands(shell));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.InternalGroupListener;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -37,7 +38,7 @@ class RemoteCommandsTest extends ThreeNodes {
     @Test
     void ignoresMembersWithoutKey() throws Exception {
         start(4, "another key");
-        CpgSession unauthenticated = group.join(5, (sender, message) -> {});
+        CpgSession unauthenticated = joinWithoutKey(5);
         for (int bytes = 0; bytes < 64; bytes++) {
             unauthenticated.multicast(ByteBuffer.allocate(bytes)).get();
         }
@@ -52,20 +53,20 @@ class RemoteCommandsTest extends ThreeNodes {
     @Test
     void recordedMessagesRevealNothingAndCannotBeReplayed() throws Exception {
         onSecond("note secret", 30);
-        List<FakeGroup.Sent> recorded = List.copyOf(group.recorded);
-        assertTrue(recorded.stream()
+        List<Sent> captured = List.copyOf(recorded);
+        assertTrue(captured.stream()
                 .noneMatch(sent -> StandardCharsets.ISO_8859_1
                         .decode(sent.bytes().duplicate())
                         .toString()
                         .contains("secret")));
-        recorded.forEach(sent -> group.deliver(sent).join());
+        captured.forEach(this::replay);
 
         // Again, to a node that has forgotten them, from a stranger in the sender's place.
         node(1).close();
         restart(2);
-        try (CpgSession unauthenticated = group.join(1, (sender, message) -> {})) {
+        try (CpgSession unauthenticated = joinWithoutKey(1)) {
             unauthenticated.joined().get();
-            recorded.forEach(sent -> group.deliver(sent).join());
+            captured.forEach(this::replay);
             awaitPeers(0, 2, 2);
         }
         node(3).initiator.run(List.of(SECOND), "note last", 30);
@@ -91,16 +92,27 @@ class RemoteCommandsTest extends ThreeNodes {
                 onSecond("note more", 30).problem());
         lines.get(0).cancel(true);
         node(2).interrupted.acquire();
-        group.isolate(1);
+        isolate(1);
         node(2).interrupted.acquire(lines.size() - 1);
         assertEquals("the node has left", lines.get(1).get().problem());
     }
 
     @Test
     void rejoinsWhenSessionEnds() throws Exception {
-        node(1).peers.sessionEnded("it fell behind");
+        Runnable rejoin = endSession(1);
+        awaitPeers(0, 2, 2);
+        rejoin.run();
         awaitPeers(3, 3, 3);
         assertTrue(onSecond("note back", 30).isDone());
+    }
+
+    private CpgSession joinWithoutKey(int id) {
+        InternalGroupListener participant = (sender, message) -> {};
+        return group.cpg(id, 1).join(AuthenticatedPeers.GROUP, participant);
+    }
+
+    private void replay(Sent sent) {
+        group.sessions(sent.sender().nodeId()).get(0).multicast(sent.bytes()).join();
     }
 
     private PeerReply onSecond(String line, int timeoutSeconds) throws InterruptedException {

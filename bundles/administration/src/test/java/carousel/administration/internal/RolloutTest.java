@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -133,7 +134,7 @@ class RolloutTest extends ThreeNodes {
 
     @Test
     void offlineNodeRunsStoredBundleThenAppliesUndeploy() throws Exception {
-        group.isolate(3);
+        isolate(3);
         awaitPeers(2, 2, 1);
         assertTrue(node(1).initiator.undeploy("orders", member -> {}).isAdopted());
         restart(3);
@@ -150,23 +151,23 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void partitionAtAnyMessageConvergesToReportedOutcome() throws Exception {
+    void partitionAtAnyStepConvergesToReportedOutcome() throws Exception {
         String agreed = "1";
         Set<Boolean> outcomes = new HashSet<>();
         for (int isolated : List.of(1, 2)) {
-            for (int cut = 1; cut <= 60; cut++) {
+            for (int cut = 1; cut <= 600; cut += 13) {
                 AtomicLong left = new AtomicLong(cut);
-                group.beforeDelivery = message -> {
+                beforeStep = () -> {
                     if (left.decrementAndGet() == 0) {
-                        group.isolate(isolated);
+                        isolate(isolated);
                     }
                 };
                 String version = isolated + "." + cut;
                 boolean isAdopted = tryToDeploy(version);
                 outcomes.add(isAdopted);
                 agreed = isAdopted ? version : agreed;
-                group.beforeDelivery = message -> {};
-                group.isolate(isolated);
+                beforeStep = () -> {};
+                isolate(isolated);
                 awaitPeers(isolated == 1 ? 1 : 2, isolated == 2 ? 1 : 2, 2);
                 group.heal();
                 awaitPeers(3, 3, 3);
@@ -174,6 +175,64 @@ class RolloutTest extends ThreeNodes {
             }
         }
         assertEquals(Set.of(true, false), outcomes);
+    }
+
+    @Test
+    void doesNotCommitAfterTheInitiatorHasRejoined() throws Exception {
+        Future<ChangeOutcome> deployment = deployUntilCommit();
+        Runnable rejoin = endSession(1);
+        awaitVersions("1", "1", "1"); // Every node has rolled back and deleted the new jar.
+        rejoin.run();
+        awaitPeers(3, 3, 3);
+        mayStart.release();
+        assertFalse(deployment.get().isAdopted());
+        awaitVersions("1", "1", "1");
+    }
+
+    @Test
+    void doesNotReportSuccessIfNoNodeConfirmsTheCommit() throws Exception {
+        Future<ChangeOutcome> deployment = deployUntilCommit();
+        group.blockSending(1, true);
+        int before = recorded.size();
+        mayStart.release();
+        await(List.of(true, true, true), node -> recorded.size() > before);
+        endSession(1);
+        Throwable failure = assertThrows(ExecutionException.class, deployment::get).getCause();
+        assertTrue(String.valueOf(failure).contains("may or may not"), String.valueOf(failure));
+        awaitVersions("1", "1", "1");
+    }
+
+    @Test
+    void fetchesAJarThatAPeerObtainedLater() throws Exception {
+        group.partition(Set.of(2, 3));
+        awaitPeers(1, 2, 2);
+        node(1).isQuorate = () -> true;
+        assertTrue(deploy(1, "2").isAdopted());
+
+        // Nodes 2 and 3 learn of version 2 while no node can supply its jar.
+        Path jar = directory.resolve("node1").resolve(jarOnNode2("2").getFileName());
+        Path hidden = Files.move(jar, directory.resolve("hidden"));
+        group.heal();
+        awaitVersions("2", "", "");
+        awaitPeers(3, 3, 3);
+        for (int id = 1; id <= 3; id++) {
+            node(id).initiator.inspect("orders"); // Waits for the attempts that the joins have caused.
+        }
+
+        Files.move(hidden, jar);
+        node(2).participant.retry();
+        awaitVersions("2", "2", "2");
+    }
+
+    /** Returns when all nodes run version 2 on trial. {@link #mayStart} lets node 1 commit it. */
+    private Future<ChangeOutcome> deployUntilCommit() throws InterruptedException {
+        Future<ChangeOutcome> deployment = inBackground(() -> node(1).initiator.deploy(file("2"), member -> {
+            if (member.nodeId() == 3) {
+                pause();
+            }
+        }));
+        starting.acquire();
+        return deployment;
     }
 
     private boolean tryToDeploy(String version) throws InterruptedException {

@@ -33,7 +33,7 @@ class SharedSettingsTest extends ThreeNodes {
     @Test
     void minorityKeepsSettingsAndCatchesUp() throws Exception {
         set(1, Map.of("a", "1", "b", "1"));
-        group.isolate(3);
+        isolate(3);
         restart(3);
         awaitPeers(2, 2, 1);
         assertThrows(AdministrationException.class, () -> set(3, Map.of("c", "3")));
@@ -46,7 +46,7 @@ class SharedSettingsTest extends ThreeNodes {
 
     @Test
     void quoratePartitionsMergeKeyByKey() throws Exception {
-        group.isolate(3);
+        isolate(3);
         awaitPeers(2, 2, 1);
         node(3).isQuorate = () -> true;
         set(3, Map.of("a", "3", "b", "3"));

@@ -3,35 +3,70 @@ package carousel.administration.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cpg.GroupMember;
+import carousel.itest.doubles.SimulatedGroup;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes that know each other, anew for each test. */
+/**
+ * Starts three nodes that have authenticated each other. Nodes 4 and 5 are in the ring but have no vote, and run nothing
+ * unless a test starts them. The nodes have real threads, so a seed does not fix the whole schedule.
+ */
 @Timeout(60)
 abstract class ThreeNodes {
+    record Sent(GroupMember sender, ByteBuffer bytes) {}
+
     @TempDir
     Path directory;
 
-    final FakeGroup group = new FakeGroup();
+    SimulatedGroup group;
+    Random random;
+
+    /** Runs on the group's thread before each of its steps. */
+    volatile Runnable beforeStep = () -> {};
+
+    final List<Sent> recorded = new CopyOnWriteArrayList<>();
+    private final List<Throwable> listenerFailures = new CopyOnWriteArrayList<>();
+    private final ExecutorService groupThread = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new ThreadPoolExecutor.DiscardPolicy());
     final List<String> events = new CopyOnWriteArrayList<>();
     private final Map<Integer, FakeNode> nodes = new ConcurrentHashMap<>();
 
     @BeforeEach
-    void startNodes() throws Exception {
+    void startNodes(TestInfo test) throws Exception {
+        long seed = test.getDisplayName().hashCode();
+        random = new Random(seed);
+        group = new SimulatedGroup(seed, 5);
+        group.onSend((sender, bytes) -> recorded.add(new Sent(sender, bytes)));
+        group.runOn(step -> groupThread.execute(() -> {
+            try {
+                beforeStep.run();
+                step.run();
+            } catch (RuntimeException e) {
+                listenerFailures.add(e);
+            }
+        }));
         for (int id = 1; id <= 3; id++) {
             start(id, FakeNode.KEY);
         }
@@ -41,7 +76,20 @@ abstract class ThreeNodes {
     @AfterEach
     void stopNodes() {
         nodes.values().forEach(FakeNode::close);
-        group.close();
+        groupThread.shutdown();
+        assertEquals(List.of(), listenerFailures);
+    }
+
+    void isolate(int id) {
+        group.partition(Set.of(id));
+    }
+
+    /** Ends a node's session, and returns the task with which it rejoins. */
+    Runnable endSession(int id) {
+        CompletableFuture<Runnable> rejoin = new CompletableFuture<>();
+        node(id).rejoins = rejoin::complete;
+        group.endSessions(id, "it fell behind");
+        return rejoin.join();
     }
 
     void start(int id, String key) throws AdministrationException {
