@@ -48,7 +48,7 @@ final class StandaloneFramework {
     private final Framework framework;
     private final ClassArchive archive;
     private final LongSupplier loadAwareNanos;
-    private final Readiness readiness;
+    private final ReadyFile readiness;
     private final AtomicInteger exitStatus = new AtomicInteger();
 
     private StandaloneFramework(
@@ -56,7 +56,7 @@ final class StandaloneFramework {
         this.framework = framework;
         this.archive = archive;
         this.loadAwareNanos = loadAwareNanos;
-        this.readiness = new Readiness(stateDirectory);
+        this.readiness = new ReadyFile(stateDirectory);
     }
 
     /**

@@ -7,10 +7,10 @@ import carousel.api.node.ExitStatus;
 import carousel.api.transport.TransportProvider;
 import carousel.config.internal.check.LinkSections;
 import carousel.config.internal.grammar.Release;
-import carousel.config.internal.installation.Installation;
+import carousel.config.internal.installation.NodeInstallation;
 import carousel.config.internal.installation.MissingBundles;
 import carousel.config.internal.installation.ServiceIds;
-import carousel.config.internal.installation.SettingsCheck;
+import carousel.config.internal.installation.SettingsFileCheck;
 import carousel.config.internal.installation.Validators;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
@@ -103,17 +103,17 @@ public final class CheckCommand {
     }
 
     private void check(CheckOptions options) throws ConfigurationException {
-        Installation installation = new Installation(options.directories(), warnings::add);
+        NodeInstallation installation = new NodeInstallation(options.directories(), warnings::add);
         try (Validators validators = new Validators(installation)) {
             try {
                 checkConfiguration(options, installation, validators);
             } finally {
-                warnings.addAll(SettingsCheck.run(installation, validators, options.file(), options.node()));
+                warnings.addAll(SettingsFileCheck.run(installation, validators, options.file(), options.node()));
             }
         }
     }
 
-    private void checkConfiguration(CheckOptions options, Installation installation, Validators validators)
+    private void checkConfiguration(CheckOptions options, NodeInstallation installation, Validators validators)
             throws ConfigurationException {
         Set<String> transports = installation.offers(TransportProvider.NAMESPACE, "name");
         transports.addAll(options.transports());

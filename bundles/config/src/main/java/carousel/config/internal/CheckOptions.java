@@ -1,7 +1,7 @@
 package carousel.config.internal;
 
 import carousel.config.internal.grammar.FileNames;
-import carousel.config.internal.installation.Installation.Directories;
+import carousel.config.internal.installation.NodeInstallation.Directories;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

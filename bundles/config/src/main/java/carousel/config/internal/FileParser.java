@@ -6,7 +6,7 @@ import carousel.config.internal.grammar.GrammarParser;
 import carousel.config.internal.grammar.MainFileSections;
 import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.grammar.Release;
-import carousel.config.internal.grammar.Section;
+import carousel.config.internal.grammar.SectionHandler;
 import carousel.config.internal.grammar.UidGidFileTop;
 import carousel.config.internal.grammar.UnsupportedEncoding;
 import carousel.config.internal.host.HostSystem;
@@ -50,7 +50,7 @@ final class FileParser {
     }
 
     /** Parses one file. Returns false if a syntax error may have put keys into the wrong section. */
-    private boolean parse(Path file, Function<ConfigurationKeys, Section> top) {
+    private boolean parse(Path file, Function<ConfigurationKeys, SectionHandler> top) {
         byte[] content;
         try (InputStream in = Files.newInputStream(file)) {
             content = in.readNBytes(MAX_FILE_BYTES + 1);

@@ -18,7 +18,7 @@ import carousel.api.process.DaemonThreads;
 import carousel.api.service.ClusterService;
 import carousel.api.totem.TotemFactory;
 import carousel.engine.internal.process.ProcessExit;
-import carousel.engine.internal.process.StateDirectory;
+import carousel.engine.internal.process.StateDirectorySelector;
 import carousel.engine.internal.ring.RingIdFile;
 import carousel.text.log.Futures;
 import carousel.text.log.LogLimiter;
@@ -141,7 +141,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
                     bundle.getBundle().getVersion());
             LOG.info("Corosync built-in features: {}", FEATURES);
             configuration.warnings().forEach(LOG::warn);
-            Path directory = StateDirectory.open(configuration, bundle.getProperty("carousel.state"));
+            Path directory = StateDirectorySelector.open(configuration, bundle.getProperty("carousel.state"));
             stateDirectory = directory;
             environment.applySystemSettings(configuration.system());
             RingIdFile ringId = new RingIdFile(directory, configuration.local().nodeId());

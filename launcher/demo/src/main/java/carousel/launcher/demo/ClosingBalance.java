@@ -11,13 +11,13 @@ import java.util.stream.Collectors;
  * @param text the result to display
  */
 record ClosingBalance(boolean settled, String text) {
-    static ClosingBalance of(List<NodeReport> reports) {
-        List<NodeReport> running =
+    static ClosingBalance of(List<DemoNodeState> reports) {
+        List<DemoNodeState> running =
                 reports.stream().filter(report -> !report.isDown()).toList();
         if (running.isEmpty()) {
             return new ClosingBalance(true, "no node is running");
         }
-        long rings = running.stream().map(NodeReport::ring).distinct().count();
+        long rings = running.stream().map(DemoNodeState::ring).distinct().count();
         if (rings > 1) {
             return unsettled("the cluster is in " + rings + " partitions; their copies of the account merge"
                     + " when they reconnect");
@@ -37,7 +37,7 @@ record ClosingBalance(boolean settled, String text) {
         if (states.size() > 1) {
             return unsettled("DIFFERENT at the end: " + states);
         }
-        String names = running.stream().map(NodeReport::name).collect(Collectors.joining(", "));
+        String names = running.stream().map(DemoNodeState::name).collect(Collectors.joining(", "));
         return new ClosingBalance(true, "nothing lost: every operation was applied on " + names + ": " + states.get(0));
     }
 

@@ -21,23 +21,23 @@ record Comparison(Verdict verdict, String text) {
     /** The number of digest digits shown: enough to compare by eye, and short enough for an 80-column line. */
     private static final int SHOWN_DIGITS = 8;
 
-    static Comparison of(List<NodeReport> reports) {
-        List<NodeReport> running =
+    static Comparison of(List<DemoNodeState> reports) {
+        List<DemoNodeState> running =
                 reports.stream().filter(report -> !report.isDown()).toList();
         if (running.isEmpty()) {
             return waiting("no node is running");
         }
-        String names = running.stream().map(NodeReport::name).collect(Collectors.joining(", "));
-        long rings = running.stream().map(NodeReport::ring).distinct().count();
+        String names = running.stream().map(DemoNodeState::name).collect(Collectors.joining(", "));
+        long rings = running.stream().map(DemoNodeState::ring).distinct().count();
         if (rings > 1) {
             return waiting("the cluster is in " + rings + " partitions: each keeps working, and they merge"
                     + " when they reconnect");
         }
-        if (!running.stream().allMatch(NodeReport::isSynchronised)) {
+        if (!running.stream().allMatch(DemoNodeState::isSynchronised)) {
             return waiting("the nodes are synchronising their state");
         }
         TreeMap<Long, String> common = running.get(0).checkpoints();
-        for (NodeReport report : running) {
+        for (DemoNodeState report : running) {
             common.keySet().retainAll(report.checkpoints().keySet());
         }
         if (common.isEmpty()) {

@@ -73,7 +73,7 @@ final class DemoTerminal implements DemoView {
     }
 
     @Override
-    public synchronized void show(List<NodeReport> reports, Comparison comparison) {
+    public synchronized void show(List<DemoNodeState> reports, Comparison comparison) {
         if (screen != null) {
             try {
                 screen.show(reports, comparison);

@@ -21,7 +21,7 @@ final class NodePoller {
     private final DemoNode node;
     private final Path sample;
     private final CountDownLatch end;
-    private volatile NodeReport report;
+    private volatile DemoNodeState report;
     private volatile boolean closing;
     private volatile @Nullable String installFailure;
 
@@ -29,13 +29,13 @@ final class NodePoller {
         this.node = node;
         this.sample = sample;
         this.end = end;
-        this.report = NodeReport.down(node.name());
+        this.report = DemoNodeState.down(node.name());
         Thread thread = new Thread(this::run, "demo-watch-" + node.name());
         thread.setDaemon(true);
         thread.start();
     }
 
-    NodeReport report() {
+    DemoNodeState report() {
         return report;
     }
 
@@ -59,7 +59,7 @@ final class NodePoller {
                         poll(connection);
                     } catch (IOException | NodeAbsentException e) {
                         // The node was killed or is not up yet. Retry in the next round.
-                        report = NodeReport.down(node.name());
+                        report = DemoNodeState.down(node.name());
                     }
                 }
             } while (!end.await(POLL_MILLIS, TimeUnit.MILLISECONDS));
@@ -94,11 +94,11 @@ final class NodePoller {
             }
             String ring = RingSummary.of(DemoNode.execute(connection, "carousel:ring"));
             List<LinkSummary> links = LinkSummary.of(DemoNode.execute(connection, "carousel:links"), node.name());
-            Map<String, String> savings = NodeReport.savings(DemoNode.execute(connection, "savings:status"));
+            Map<String, String> savings = DemoNodeState.savings(DemoNode.execute(connection, "savings:status"));
             long nowNanos = System.nanoTime();
-            NodeReport next = new NodeReport(node.name(), ring, links, savings, 0);
+            DemoNodeState next = new DemoNodeState(node.name(), ring, links, savings, 0);
             long done = operations == 0 ? 0 : Math.max(0, next.operations() - operations);
-            report = new NodeReport(
+            report = new DemoNodeState(
                     node.name(),
                     ring,
                     links,

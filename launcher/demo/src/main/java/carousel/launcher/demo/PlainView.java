@@ -15,8 +15,8 @@ final class PlainView implements DemoView {
     }
 
     @Override
-    public void show(List<NodeReport> reports, Comparison comparison) {
-        for (NodeReport report : reports) {
+    public void show(List<DemoNodeState> reports, Comparison comparison) {
+        for (DemoNodeState report : reports) {
             if (report.isDown()) {
                 changed(report.name() + " ring", "gone");
             } else {

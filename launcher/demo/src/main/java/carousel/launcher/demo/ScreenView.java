@@ -41,14 +41,14 @@ final class ScreenView implements DemoView {
     }
 
     @Override
-    public void show(List<NodeReport> reports, Comparison comparison) {
+    public void show(List<DemoNodeState> reports, Comparison comparison) {
         Size size = terminal.getSize(); // Query the size only once, because each call runs stty.
         int width = size.getColumns() > 0 ? size.getColumns() : DEFAULT_WIDTH;
         int height = size.getRows() > 0 ? size.getRows() : DEFAULT_HEIGHT;
         List<AttributedString> lines = new ArrayList<>();
         lines.add(line("Carousel: one savings account on three nodes", AttributedStyle.BOLD));
         lines.add(AttributedString.EMPTY);
-        for (NodeReport report : reports) {
+        for (DemoNodeState report : reports) {
             block(lines, report);
         }
         AttributedStyle style = switch (comparison.verdict()) {
@@ -68,7 +68,7 @@ final class ScreenView implements DemoView {
         display.update(fitting, 0);
     }
 
-    private void block(List<AttributedString> lines, NodeReport report) {
+    private void block(List<AttributedString> lines, DemoNodeState report) {
         AttributedStringBuilder title = new AttributedStringBuilder()
                 .append(report.isDown() ? gone : running, report.isDown() ? BAD : GOOD)
                 .append(report.name(), AttributedStyle.BOLD)

@@ -20,8 +20,8 @@ class ViewTest {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final PrintStream output = new PrintStream(bytes, true, UTF_8);
 
-    private static NodeReport report(String name, String ring, String checkpoints) {
-        return new NodeReport(name, ring, List.of(), Map.of("synchronised", "true", "checkpoints", checkpoints), 0);
+    private static DemoNodeState report(String name, String ring, String checkpoints) {
+        return new DemoNodeState(name, ring, List.of(), Map.of("synchronised", "true", "checkpoints", checkpoints), 0);
     }
 
     @Test
@@ -62,12 +62,12 @@ class ViewTest {
         Comparison apart =
                 Comparison.of(List.of(report("node1", RING, "10:5:a"), report("node2", "another", "10:6:a")));
         assertEquals(Comparison.Verdict.WAITING, apart.verdict());
-        Comparison gone = Comparison.of(List.of(report("node1", RING, "10:5:a"), NodeReport.down("node2")));
+        Comparison gone = Comparison.of(List.of(report("node1", RING, "10:5:a"), DemoNodeState.down("node2")));
         assertEquals("equal on node1: 10 operations, balance 5, order a", gone.text());
     }
 
-    private static NodeReport closed(String name, String ring, int pending, int customers) {
-        return new NodeReport(
+    private static DemoNodeState closed(String name, String ring, int pending, int customers) {
+        return new DemoNodeState(
                 name,
                 ring,
                 List.of(),
@@ -83,7 +83,7 @@ class ViewTest {
     @Test
     void finalCheckRequiresAllOperationsApplied() {
         ClosingBalance settled = ClosingBalance.of(
-                List.of(closed("node1", RING, 0, 0), closed("node2", RING, 0, 0), NodeReport.down("node3")));
+                List.of(closed("node1", RING, 0, 0), closed("node2", RING, 0, 0), DemoNodeState.down("node3")));
         assertEquals(
                 new ClosingBalance(
                         true, "nothing lost: every operation was applied on node1, node2: 20 operations, balance 7"),
@@ -104,7 +104,7 @@ class ViewTest {
                 "DIFFERENT at the end: [20 operations, balance 7, 0 operations, balance ?]",
                 ClosingBalance.of(List.of(
                                 closed("node1", RING, 0, 0),
-                                new NodeReport(
+                                new DemoNodeState(
                                         "node2",
                                         RING,
                                         List.of(),
@@ -120,7 +120,7 @@ class ViewTest {
             terminal.setSize(new Size(80, 24));
             ScreenView view = new ScreenView(terminal);
             view.event("link 0 is cut");
-            NodeReport node = new NodeReport(
+            DemoNodeState node = new DemoNodeState(
                     "node1",
                     RING,
                     List.of(
@@ -130,7 +130,7 @@ class ViewTest {
                             new LinkSummary("node3", "1", true, 123.4)),
                     Map.of("balance", "123456", "operations", "1234567", "refused", "12345"),
                     4000);
-            List<NodeReport> reports = List.of(node, NodeReport.down("node2"), NodeReport.down("node3"));
+            List<DemoNodeState> reports = List.of(node, DemoNodeState.down("node2"), DemoNodeState.down("node3"));
             view.show(reports, Comparison.of(reports));
             terminal.flush();
         }

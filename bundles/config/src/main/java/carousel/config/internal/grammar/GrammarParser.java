@@ -30,7 +30,7 @@ public final class GrammarParser {
     private final Set<String> reportedCharacters = new HashSet<>();
 
     /** A section that has not been closed yet. Its dotted path is empty for the top level of the file. */
-    private record OpenSection(String path, Section handler) {}
+    private record OpenSection(String path, SectionHandler handler) {}
 
     public GrammarParser(String file, Problems problems) {
         this.file = file;
@@ -42,7 +42,7 @@ public final class GrammarParser {
      *
      * @return true if the syntax is valid; values may still be invalid
      */
-    public boolean parse(byte[] content, Section top) {
+    public boolean parse(byte[] content, SectionHandler top) {
         open.push(new OpenSection("", top));
         int start = 0;
         while (start < content.length) {

@@ -11,7 +11,7 @@ import java.util.Set;
  * Parses {@code totem.interface}. The link number may appear anywhere in the section, so the keys are stored when the
  * section ends (config reference 4.2).
  */
-final class InterfaceSection implements Section {
+final class InterfaceSection implements SectionHandler {
     private static final String PATH = "totem.interface";
     private static final String LINK_NUMBER = "linknumber";
     private static final Set<String> STRING_KEYS = Set.of("bindnetaddr", "mcastaddr", "broadcast", "knet_transport");
@@ -44,7 +44,7 @@ final class InterfaceSection implements Section {
     }
 
     @Override
-    public Section child(String childPath) {
+    public SectionHandler child(String childPath) {
         return childPath.equals(PATH + ".member")
                 ? new MemberSection()
                 : new PrefixedSection(keys, childPath, childPath);
@@ -65,7 +65,7 @@ final class InterfaceSection implements Section {
     }
 
     /** Parses the legacy member list of udpu, which predates the nodelist. */
-    private final class MemberSection implements Section {
+    private final class MemberSection implements SectionHandler {
         @Override
         public void item(String key, String value) throws InvalidLineException {
             if (!key.equals("memberaddr")) {
@@ -75,7 +75,7 @@ final class InterfaceSection implements Section {
         }
 
         @Override
-        public Section child(String childPath) {
+        public SectionHandler child(String childPath) {
             return this;
         }
     }

@@ -7,7 +7,7 @@ import java.util.Map;
  * Parses {@code logging.logger_subsys} and {@code logging.logging_daemon}. Their keys are stored under the subsystem or
  * daemon name given inside the section.
  */
-final class LoggingSection implements Section {
+final class LoggingSection implements SectionHandler {
     private final ConfigurationKeys keys;
     private final String path;
     private final Map<String, String> items = new LinkedHashMap<>();
@@ -23,7 +23,7 @@ final class LoggingSection implements Section {
     }
 
     @Override
-    public Section child(String childPath) {
+    public SectionHandler child(String childPath) {
         return new InnerSection(childPath);
     }
 
@@ -55,7 +55,7 @@ final class LoggingSection implements Section {
     }
 
     /** An unknown subsection. Its keys are prefixed with its name. */
-    private final class InnerSection implements Section {
+    private final class InnerSection implements SectionHandler {
         private final String innerPath;
 
         InnerSection(String innerPath) {
@@ -68,7 +68,7 @@ final class LoggingSection implements Section {
         }
 
         @Override
-        public Section child(String childPath) {
+        public SectionHandler child(String childPath) {
             return new InnerSection(childPath);
         }
     }

@@ -18,11 +18,11 @@ public final class MainFileSections {
     }
 
     /** Returns the handler for the top level of the file. */
-    public Section top() {
+    public SectionHandler top() {
         return new KeySection("");
     }
 
-    private Section open(String path) {
+    private SectionHandler open(String path) {
         return switch (path) {
             case "totem.interface" -> new InterfaceSection(keys);
             case "nodelist" -> {
@@ -38,7 +38,7 @@ public final class MainFileSections {
     }
 
     /** A section whose keys are stored under their own paths. */
-    private final class KeySection implements Section {
+    private final class KeySection implements SectionHandler {
         private final String path;
 
         KeySection(String path) {
@@ -51,7 +51,7 @@ public final class MainFileSections {
         }
 
         @Override
-        public Section child(String childPath) {
+        public SectionHandler child(String childPath) {
             return open(childPath);
         }
     }

@@ -4,7 +4,7 @@ package carousel.config.internal.grammar;
  * A repeatable section whose instances are numbered from 0 in file order: {@code nodelist.node} (config reference 4.3)
  * and {@code sam.application}.
  */
-record NumberedSection(ConfigurationKeys keys, String path, int position) implements Section {
+record NumberedSection(ConfigurationKeys keys, String path, int position) implements SectionHandler {
 
     @Override
     public void item(String key, String value) throws InvalidLineException {
@@ -12,7 +12,7 @@ record NumberedSection(ConfigurationKeys keys, String path, int position) implem
     }
 
     @Override
-    public Section child(String childPath) {
+    public SectionHandler child(String childPath) {
         return new PrefixedSection(keys, childPath, path + "." + position + childPath.substring(path.length()));
     }
 }

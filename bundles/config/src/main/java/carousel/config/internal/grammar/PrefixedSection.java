@@ -5,14 +5,14 @@ package carousel.config.internal.grammar;
  * deliberately differs from Corosync, which drops the subsection's name and advances to the next node at its closing
  * brace.
  */
-record PrefixedSection(ConfigurationKeys keys, String path, String storedPath) implements Section {
+record PrefixedSection(ConfigurationKeys keys, String path, String storedPath) implements SectionHandler {
     @Override
     public void item(String key, String value) throws InvalidLineException {
         keys.putText(storedPath + "." + key, value);
     }
 
     @Override
-    public Section child(String childPath) {
+    public SectionHandler child(String childPath) {
         return new PrefixedSection(keys, childPath, storedPath + childPath.substring(path.length()));
     }
 }

@@ -3,7 +3,7 @@ package carousel.config.internal.grammar;
 import carousel.config.internal.host.HostSystem;
 
 /** The top level of a file in {@code uidgid.d}, which may contain only {@code uidgid} sections. */
-public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements Section {
+public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements SectionHandler {
     static final String SUBSECTION_ERROR = "uidgid: Can't add subsection different than uidgid";
 
     @Override
@@ -12,7 +12,7 @@ public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements 
     }
 
     @Override
-    public Section child(String path) throws InvalidLineException {
+    public SectionHandler child(String path) throws InvalidLineException {
         if (!path.equals("uidgid")) {
             throw new InvalidLineException(SUBSECTION_ERROR);
         }

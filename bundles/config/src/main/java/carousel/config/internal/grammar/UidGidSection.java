@@ -9,7 +9,7 @@ import java.util.function.Function;
 /**
  * Parses {@code uidgid}, which lists additional users and groups that may connect to the node (config reference 4.8).
  */
-record UidGidSection(ConfigurationKeys keys, HostSystem host, boolean allowsSubsections) implements Section {
+record UidGidSection(ConfigurationKeys keys, HostSystem host, boolean allowsSubsections) implements SectionHandler {
     @Override
     public void item(String key, String value) throws InvalidLineException {
         long id = switch (key) {
@@ -21,7 +21,7 @@ record UidGidSection(ConfigurationKeys keys, HostSystem host, boolean allowsSubs
     }
 
     @Override
-    public Section child(String childPath) throws InvalidLineException {
+    public SectionHandler child(String childPath) throws InvalidLineException {
         if (!allowsSubsections) {
             throw new InvalidLineException(UidGidFileTop.SUBSECTION_ERROR);
         }

@@ -30,10 +30,10 @@ public final class MissingBundles {
             new Reader("sam", "sam", false),
             new Reader("satellites", "satellite", true));
 
-    private final Installation installation;
+    private final NodeInstallation installation;
     private final ClusterConfiguration configuration;
 
-    public MissingBundles(Installation installation, ClusterConfiguration configuration) {
+    public MissingBundles(NodeInstallation installation, ClusterConfiguration configuration) {
         this.installation = installation;
         this.configuration = configuration;
     }

@@ -31,7 +31,7 @@ public final class ServiceIds {
     private ServiceIds() {}
 
     /** Returns a warning for each user service that has the id of a configured built-in service. */
-    public static List<String> conflicts(Installation installation, ClusterConfiguration configuration) {
+    public static List<String> conflicts(NodeInstallation installation, ClusterConfiguration configuration) {
         List<String> warnings = new ArrayList<>();
         for (BundleJar bundle : installation.bundles().toList()) {
             try (JarFile jar = new JarFile(bundle.file().toFile(), false)) {

@@ -23,7 +23,7 @@ import java.util.function.Function;
 public final class Validators implements AutoCloseable {
     private final URLClassLoader loader;
 
-    public Validators(Installation installation) {
+    public Validators(NodeInstallation installation) {
         URL[] jars = installation.distributed().stream()
                 .map(bundle -> url(bundle.file()))
                 .toArray(URL[]::new);

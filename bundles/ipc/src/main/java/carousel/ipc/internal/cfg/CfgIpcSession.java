@@ -8,8 +8,8 @@ import carousel.api.cfg.ShutdownListener;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession;
-import carousel.ipc.internal.message.Messages;
-import carousel.ipc.internal.message.Replies;
+import carousel.ipc.internal.message.IpcMessages;
+import carousel.ipc.internal.message.ClientReplies;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
     private final CompletableFuture<Integer> nodeId;
     private final CompletableFuture<Byte> wireVersion;
     private final IpcClient client;
-    private final Replies replies;
+    private final ClientReplies replies;
     private @Nullable CfgTrack track;
     /** The shutdown vote that the client has not responded to yet. */
     private @Nullable CompletableFuture<Boolean> pendingVote;
@@ -42,7 +42,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
         this.cfg = cfg;
         this.nodeId = nodeId;
         this.client = client;
-        replies = new Replies(client);
+        replies = new ClientReplies(client);
     }
 
     @Override
@@ -51,7 +51,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
             case CfgRequests.RING_STATUS ->
                 replies.when(cfg.nodes(), CfgResponses::ringStatus, CfgResponses::ringStatusError);
             case CfgRequests.REENABLE ->
-                replies.now(Messages.error(CfgResponses.REENABLED, CorosyncStatus.NOT_SUPPORTED));
+                replies.now(IpcMessages.error(CfgResponses.REENABLED, CorosyncStatus.NOT_SUPPORTED));
             case CfgRequests.KILL_NODE -> killNode(request);
             case CfgRequests.SHUT_DOWN -> shutDown(request);
             case CfgRequests.SHUTDOWN_REPLY -> vote(request);
@@ -61,7 +61,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
                         nodeId, CfgResponses::localNode, status -> CfgResponses.error(CfgResponses.LOCAL_NODE, status));
             case CfgRequests.RELOAD ->
                 replies.when(
-                        cfg.reload(), CfgIpcSession::reloaded, status -> Messages.error(CfgResponses.RELOADED, status));
+                        cfg.reload(), CfgIpcSession::reloaded, status -> IpcMessages.error(CfgResponses.RELOADED, status));
             case CfgRequests.REOPEN_LOGS -> replies.status(CfgResponses.LOGS_REOPENED, cfg.reopenLogFiles());
             case CfgRequests.NODE_STATUS -> nodeStatus(request);
             case CfgRequests.TRACK -> track();
@@ -71,14 +71,14 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
 
     private static ByteBuffer reloaded(ReloadResult result) {
         return result.isApplied()
-                ? Messages.ok(CfgResponses.RELOADED)
-                : Messages.error(CfgResponses.RELOADED, CorosyncStatus.INVALID_PARAM);
+                ? IpcMessages.ok(CfgResponses.RELOADED)
+                : IpcMessages.error(CfgResponses.RELOADED, CorosyncStatus.INVALID_PARAM);
     }
 
     private Progress killNode(ByteBuffer request) {
         String reason = CfgRequests.reason(request);
         return reason == null
-                ? replies.now(Messages.error(CfgResponses.KILLED, CorosyncStatus.NAME_TOO_LONG))
+                ? replies.now(IpcMessages.error(CfgResponses.KILLED, CorosyncStatus.NAME_TOO_LONG))
                 : replies.status(CfgResponses.KILLED, cfg.killNode(CfgRequests.nodeId(request), reason));
     }
 
@@ -114,7 +114,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
                 return replies.status(CfgResponses.SHUTDOWN, requested);
             }
         }
-        return replies.now(Messages.error(CfgResponses.SHUTDOWN, CorosyncStatus.INVALID_PARAM));
+        return replies.now(IpcMessages.error(CfgResponses.SHUTDOWN, CorosyncStatus.INVALID_PARAM));
     }
 
     /**
@@ -136,12 +136,12 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
         if (track == null) {
             track = cfg.track(this);
         }
-        return replies.now(Messages.ok(CfgResponses.TRACK));
+        return replies.now(IpcMessages.ok(CfgResponses.TRACK));
     }
 
     private Progress trackStop() {
         stopTracking();
-        return replies.now(Messages.ok(CfgResponses.TRACK_STOP));
+        return replies.now(IpcMessages.ok(CfgResponses.TRACK_STOP));
     }
 
     private void stopTracking() {
@@ -173,19 +173,19 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
         }
         pendingVote = requested;
         vetoed = false;
-        client.send(CfgResponses.shutdownVote(mode, Messages.OK));
+        client.send(CfgResponses.shutdownVote(mode, IpcMessages.OK));
     }
 
     private Progress vote(ByteBuffer request) {
         CompletableFuture<Boolean> requested = pendingVote;
         pendingVote = null;
         if (requested == null || requested.isDone()) {
-            return replies.now(Messages.error(CfgResponses.VOTE_RECORDED, CorosyncStatus.ACCESS));
+            return replies.now(IpcMessages.error(CfgResponses.VOTE_RECORDED, CorosyncStatus.ACCESS));
         }
         boolean yes = CfgRequests.isYes(request);
         vetoed = !yes;
         requested.complete(yes);
-        return replies.now(Messages.ok(CfgResponses.VOTE_RECORDED));
+        return replies.now(IpcMessages.ok(CfgResponses.VOTE_RECORDED));
     }
 
     /** Cancels the client's pending shutdown request. A veto that the client cast still counts, as in Corosync. */

@@ -1,7 +1,7 @@
 package carousel.ipc.internal.cfg;
 
 import carousel.api.ipc.IpcService;
-import carousel.ipc.internal.message.Messages;
+import carousel.ipc.internal.message.IpcMessages;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +64,7 @@ final class CfgRequests {
         int length = Short.toUnsignedInt(request.getShort(REASON_LENGTH));
         return length > REASON_BYTES
                 ? null
-                : Messages.text(request, REASON, length).replace('\uFFFD', '?');
+                : IpcMessages.text(request, REASON, length).replace('\uFFFD', '?');
     }
 
     static int flags(ByteBuffer request) {

@@ -4,7 +4,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.cfg.NodeLink;
 import carousel.api.cfg.NodeState;
 import carousel.api.cfg.ShutdownMode;
-import carousel.ipc.internal.message.Messages;
+import carousel.ipc.internal.message.IpcMessages;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -81,7 +81,7 @@ final class CfgResponses {
      * or {@code d} if the node has no such link.
      */
     static ByteBuffer ringStatus(List<NodeState> nodes) {
-        ByteBuffer response = Messages.message(RING_STATUS, RING_STATUS_BYTES);
+        ByteBuffer response = IpcMessages.message(RING_STATUS, RING_STATUS_BYTES);
         List<NodeLink> own = nodes.stream()
                 .filter(NodeState::local)
                 .flatMap(node -> node.links().stream())
@@ -92,9 +92,9 @@ final class CfgResponses {
             NodeLink link = own.get(i);
             StringBuilder text = new StringBuilder();
             nodes.forEach(node -> text.append(character(node, link.linkNumber())));
-            Messages.putText(
+            IpcMessages.putText(
                     response, NAMES + i * NAME_BYTES, NAME_BYTES, link.linkNumber() + " " + link.localAddress());
-            Messages.putText(response, TEXTS + i * TEXT_BYTES, TEXT_BYTES, text.toString());
+            IpcMessages.putText(response, TEXTS + i * TEXT_BYTES, TEXT_BYTES, text.toString());
         }
         return response;
     }
@@ -114,12 +114,12 @@ final class CfgResponses {
     }
 
     static ByteBuffer shutdownVote(ShutdownMode mode, int error) {
-        return Messages.message(SHUTDOWN_VOTE, SHORT_BYTES, error).putInt(24, mode.number());
+        return IpcMessages.message(SHUTDOWN_VOTE, SHORT_BYTES, error).putInt(24, mode.number());
     }
 
     /** Builds the response with a node's addresses. All have the same address family, so the first decides it. */
     static ByteBuffer addresses(List<InetAddress> addresses) {
-        ByteBuffer response = Messages.message(ADDRESSES, SHORT_BYTES + addresses.size() * ADDRESS_BYTES);
+        ByteBuffer response = IpcMessages.message(ADDRESSES, SHORT_BYTES + addresses.size() * ADDRESS_BYTES);
         boolean isIpv6 = !addresses.isEmpty() && addresses.get(0) instanceof Inet6Address;
         response.putInt(24, isIpv6 ? AF_INET6 : AF_INET).putInt(28, addresses.size());
         for (int i = 0; i < addresses.size(); i++) {
@@ -130,15 +130,15 @@ final class CfgResponses {
 
     /** Builds the error response to a request that would return fields. */
     static ByteBuffer error(int id, CorosyncStatus status) {
-        return Messages.message(id, SHORT_BYTES, status.number());
+        return IpcMessages.message(id, SHORT_BYTES, status.number());
     }
 
     static ByteBuffer ringStatusError(CorosyncStatus status) {
-        return Messages.message(RING_STATUS, RING_STATUS_BYTES, status.number());
+        return IpcMessages.message(RING_STATUS, RING_STATUS_BYTES, status.number());
     }
 
     static ByteBuffer localNode(int nodeId) {
-        return Messages.message(LOCAL_NODE, SHORT_BYTES).putInt(24, nodeId);
+        return IpcMessages.message(LOCAL_NODE, SHORT_BYTES).putInt(24, nodeId);
     }
 
     /**
@@ -147,7 +147,7 @@ final class CfgResponses {
      */
     static ByteBuffer nodeStatus(NodeState node, byte wireVersion) {
         boolean isKnet = node.usesKnet();
-        ByteBuffer response = Messages.message(NODE_STATUS, NODE_STATUS_BYTES)
+        ByteBuffer response = IpcMessages.message(NODE_STATUS, NODE_STATUS_BYTES)
                 .putInt(24, 1)
                 .putInt(28, node.nodeId())
                 .put(32, bit(node.reachable()))
@@ -161,9 +161,9 @@ final class CfgResponses {
                         .put(at + 2, bit(link.dynamicConnected()))
                         .putInt(at + 4, link.mtuBytes());
                 // Without knet, Corosync puts the remote address in the source field and leaves the destination empty.
-                Messages.putText(
+                IpcMessages.putText(
                         response, at + 8, ADDRESS_TEXT_BYTES, isKnet ? link.localAddress() : link.remoteAddress());
-                Messages.putText(
+                IpcMessages.putText(
                         response, at + 8 + ADDRESS_TEXT_BYTES, ADDRESS_TEXT_BYTES, isKnet ? link.remoteAddress() : "");
             }
         }

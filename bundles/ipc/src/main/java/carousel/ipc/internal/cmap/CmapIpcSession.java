@@ -11,8 +11,8 @@ import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession;
-import carousel.ipc.internal.message.Messages;
-import carousel.ipc.internal.message.Replies;
+import carousel.ipc.internal.message.IpcMessages;
+import carousel.ipc.internal.message.ClientReplies;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -47,7 +47,7 @@ final class CmapIpcSession implements IpcSession {
 
     private final Cmap cmap;
     private final IpcClient client;
-    private final Replies replies;
+    private final ClientReplies replies;
     private final Map<Long, Iteration> iterations = new HashMap<>();
     private final Map<Long, Track> tracks = new HashMap<>();
     private CmapMap map = CmapMap.ICMAP;
@@ -62,7 +62,7 @@ final class CmapIpcSession implements IpcSession {
     CmapIpcSession(Cmap cmap, IpcClient client) {
         this.cmap = cmap;
         this.client = client;
-        replies = new Replies(client);
+        replies = new ClientReplies(client);
     }
 
     @Override
@@ -88,7 +88,7 @@ final class CmapIpcSession implements IpcSession {
     private Progress set(ByteBuffer request) {
         String key = CmapRequests.name(request);
         if (key == null) {
-            return replies.now(Messages.error(CmapResponses.SET, CorosyncStatus.NAME_TOO_LONG));
+            return replies.now(IpcMessages.error(CmapResponses.SET, CorosyncStatus.NAME_TOO_LONG));
         }
         byte[] bytes = CmapRequests.value(request);
         CmapValue value = bytes == null ? null : ValueBytes.read(CmapRequests.valueType(request), bytes);
@@ -96,7 +96,7 @@ final class CmapIpcSession implements IpcSession {
             value = ANY_VALUE;
         }
         if (value == null) {
-            return replies.now(Messages.error(CmapResponses.SET, CorosyncStatus.INVALID_PARAM));
+            return replies.now(IpcMessages.error(CmapResponses.SET, CorosyncStatus.INVALID_PARAM));
         }
         return replies.status(CmapResponses.SET, cmap.set(map, key, value));
     }
@@ -104,7 +104,7 @@ final class CmapIpcSession implements IpcSession {
     private Progress delete(ByteBuffer request) {
         String key = CmapRequests.name(request);
         return key == null
-                ? replies.now(Messages.error(CmapResponses.DELETED, CorosyncStatus.NOT_EXIST))
+                ? replies.now(IpcMessages.error(CmapResponses.DELETED, CorosyncStatus.NOT_EXIST))
                 : status(CmapResponses.DELETED, cmap.delete(map, key));
     }
 
@@ -141,13 +141,13 @@ final class CmapIpcSession implements IpcSession {
 
     private Progress status(int responseId, CompletableFuture<Void> done) {
         return replies.when(
-                done, unused -> Messages.ok(responseId), status -> Messages.error(responseId, forExistingKey(status)));
+                done, unused -> IpcMessages.ok(responseId), status -> IpcMessages.error(responseId, forExistingKey(status)));
     }
 
     private Progress adjust(ByteBuffer request) {
         String key = CmapRequests.name(request);
         return key == null
-                ? replies.now(Messages.error(CmapResponses.ADJUSTED, CorosyncStatus.NOT_EXIST))
+                ? replies.now(IpcMessages.error(CmapResponses.ADJUSTED, CorosyncStatus.NOT_EXIST))
                 : status(CmapResponses.ADJUSTED, cmap.adjust(map, key, CmapRequests.step(request)));
     }
 
@@ -192,8 +192,8 @@ final class CmapIpcSession implements IpcSession {
     private Progress endIteration(ByteBuffer request) {
         return replies.now(
                 iterations.remove(CmapRequests.handle(request)) == null
-                        ? Messages.error(CmapResponses.ITERATION_END, CorosyncStatus.BAD_HANDLE)
-                        : Messages.ok(CmapResponses.ITERATION_END));
+                        ? IpcMessages.error(CmapResponses.ITERATION_END, CorosyncStatus.BAD_HANDLE)
+                        : IpcMessages.ok(CmapResponses.ITERATION_END));
     }
 
     // ---- tracks
@@ -255,13 +255,13 @@ final class CmapIpcSession implements IpcSession {
             }
         }
         if (chosen == null) {
-            return replies.now(Messages.error(CmapResponses.MAP_SELECTED, CorosyncStatus.NOT_EXIST));
+            return replies.now(IpcMessages.error(CmapResponses.MAP_SELECTED, CorosyncStatus.NOT_EXIST));
         }
         if (!iterations.isEmpty() || !tracks.isEmpty()) {
-            return replies.now(Messages.error(CmapResponses.MAP_SELECTED, CorosyncStatus.BUSY));
+            return replies.now(IpcMessages.error(CmapResponses.MAP_SELECTED, CorosyncStatus.BUSY));
         }
         map = chosen;
-        return replies.now(Messages.ok(CmapResponses.MAP_SELECTED));
+        return replies.now(IpcMessages.ok(CmapResponses.MAP_SELECTED));
     }
 
     @Override

@@ -3,7 +3,7 @@ package carousel.ipc.internal.cmap;
 import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapValue;
-import carousel.ipc.internal.message.Messages;
+import carousel.ipc.internal.message.IpcMessages;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -64,32 +64,32 @@ final class CmapResponses {
         if (capacityBytes != 0 && bytes.length > capacityBytes) {
             return getError(CorosyncStatus.INVALID_PARAM);
         }
-        ByteBuffer response = Messages.message(GET, GET_BYTES + capacityBytes)
+        ByteBuffer response = IpcMessages.message(GET, GET_BYTES + capacityBytes)
                 .putLong(24, bytes.length)
                 .put(32, (byte) value.type().code());
         return capacityBytes == 0 ? response : response.put(GET_BYTES, bytes);
     }
 
     static ByteBuffer getError(CorosyncStatus status) {
-        return Messages.message(GET, GET_BYTES, status.number());
+        return IpcMessages.message(GET, GET_BYTES, status.number());
     }
 
     static ByteBuffer handle(int id, long handle) {
-        return Messages.message(id, HANDLE_BYTES).putLong(24, handle);
+        return IpcMessages.message(id, HANDLE_BYTES).putLong(24, handle);
     }
 
     static ByteBuffer handleError(int id, CorosyncStatus status) {
-        return Messages.message(id, HANDLE_BYTES, status.number());
+        return IpcMessages.message(id, HANDLE_BYTES, status.number());
     }
 
     static ByteBuffer next(String key, long valueLength, int type) {
-        ByteBuffer response = Messages.message(NEXT, NEXT_BYTES);
+        ByteBuffer response = IpcMessages.message(NEXT, NEXT_BYTES);
         putName(response, 24, key);
         return response.putLong(288, valueLength).put(296, (byte) type);
     }
 
     static ByteBuffer nextError(int error) {
-        return Messages.message(NEXT, NEXT_BYTES, error);
+        return IpcMessages.message(NEXT, NEXT_BYTES, error);
     }
 
     static ByteBuffer changed(long clientHandle, CmapEvent event) {
@@ -97,7 +97,7 @@ final class CmapResponses {
         CmapValue oldValue = event.oldValue();
         byte[] newBytes = newValue == null ? new byte[0] : ValueBytes.of(newValue);
         byte[] oldBytes = oldValue == null ? new byte[0] : ValueBytes.of(oldValue);
-        ByteBuffer message = Messages.message(CHANGED, CHANGED_BYTES + newBytes.length + oldBytes.length)
+        ByteBuffer message = IpcMessages.message(CHANGED, CHANGED_BYTES + newBytes.length + oldBytes.length)
                 .putLong(24, clientHandle);
         putName(message, 32, event.key());
         return message.putInt(296, event.kind().number())

@@ -13,7 +13,7 @@ import carousel.api.cpg.JoinRequest;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession;
 import carousel.api.totem.RingId;
-import carousel.ipc.internal.message.Replies;
+import carousel.ipc.internal.message.ClientReplies;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +44,7 @@ final class CpgIpcSession implements IpcSession {
     private final Cpg cpg;
     private final CompletableFuture<Integer> nodeId;
     private final IpcClient client;
-    private final Replies replies;
+    private final ClientReplies replies;
     private final Map<Long, Iteration> iterations = new HashMap<>();
     private final AutoCloseable ringSubscription;
     private final ZeroCopyBuffers zeroCopy;
@@ -66,7 +66,7 @@ final class CpgIpcSession implements IpcSession {
         this.cpg = cpg;
         this.nodeId = nodeId;
         this.client = client;
-        replies = new Replies(client);
+        replies = new ClientReplies(client);
         client.setFlowGroup(new Object());
         ringSubscription = cpg.trackRing(client.loop(), (ring, members) -> {
             if (membership == null) { // a group member gets the event through its group listener

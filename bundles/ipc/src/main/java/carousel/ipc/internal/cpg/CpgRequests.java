@@ -4,7 +4,7 @@ import carousel.api.cpg.Cpg;
 import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.GroupName;
 import carousel.api.ipc.IpcService;
-import carousel.ipc.internal.message.Messages;
+import carousel.ipc.internal.message.IpcMessages;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +91,7 @@ final class CpgRequests {
     }
 
     static String zeroCopyPath(ByteBuffer request) {
-        return Messages.text(request, ZERO_COPY_PATH, ZERO_COPY_PATH_BYTES);
+        return IpcMessages.text(request, ZERO_COPY_PATH, ZERO_COPY_PATH_BYTES);
     }
 
     /** Returns the address that the client was given when it allocated the zero-copy buffer. */

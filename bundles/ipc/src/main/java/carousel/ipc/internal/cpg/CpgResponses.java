@@ -6,7 +6,7 @@ import carousel.api.cpg.GroupChange.Changed;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.api.totem.RingId;
-import carousel.ipc.internal.message.Messages;
+import carousel.ipc.internal.message.IpcMessages;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -72,7 +72,7 @@ final class CpgResponses {
     private CpgResponses() {}
 
     static ByteBuffer ok(int id) {
-        return Messages.ok(id);
+        return IpcMessages.ok(id);
     }
 
     static ByteBuffer error(int id, CorosyncStatus status) {
@@ -80,7 +80,7 @@ final class CpgResponses {
     }
 
     static ByteBuffer error(int id, int status) {
-        return Messages.message(id, sizeBytes(id), status);
+        return IpcMessages.message(id, sizeBytes(id), status);
     }
 
     /**
@@ -91,16 +91,16 @@ final class CpgResponses {
             case MEMBERSHIP -> 32 + MAX_MEMBERS * ADDRESS_BYTES;
             case LOCAL_NODE, ITERATE -> 32;
             case NEXT -> 168;
-            default -> Messages.HEADER_BYTES;
+            default -> IpcMessages.HEADER_BYTES;
         };
     }
 
     static ByteBuffer localNode(int nodeId) {
-        return Messages.message(LOCAL_NODE, 32).putInt(24, nodeId);
+        return IpcMessages.message(LOCAL_NODE, 32).putInt(24, nodeId);
     }
 
     static ByteBuffer membership(List<GroupMember> members) {
-        ByteBuffer response = Messages.message(MEMBERSHIP, sizeBytes(MEMBERSHIP));
+        ByteBuffer response = IpcMessages.message(MEMBERSHIP, sizeBytes(MEMBERSHIP));
         int count = Math.min(members.size(), MAX_MEMBERS);
         response.putInt(24, count);
         for (int i = 0; i < count; i++) {
@@ -110,11 +110,11 @@ final class CpgResponses {
     }
 
     static ByteBuffer iteration(long handle) {
-        return Messages.message(ITERATE, 32).putLong(24, handle);
+        return IpcMessages.message(ITERATE, 32).putLong(24, handle);
     }
 
     static ByteBuffer next(GroupName group, int nodeId, int processId) {
-        ByteBuffer response = Messages.message(NEXT, 168);
+        ByteBuffer response = IpcMessages.message(NEXT, 168);
         putGroup(response, group);
         return response.putInt(160, nodeId).putInt(164, processId);
     }
@@ -122,7 +122,7 @@ final class CpgResponses {
     static ByteBuffer change(GroupName group, GroupChange change) {
         int all =
                 change.members().size() + change.left().size() + change.joined().size();
-        ByteBuffer event = Messages.message(CHANGE, 184 + all * ADDRESS_BYTES);
+        ByteBuffer event = IpcMessages.message(CHANGE, 184 + all * ADDRESS_BYTES);
         putGroup(event, group);
         event.putInt(160, change.members().size());
         event.putInt(168, change.joined().size());
@@ -142,7 +142,7 @@ final class CpgResponses {
     }
 
     static ByteBuffer ring(RingId ring, List<Integer> members) {
-        ByteBuffer event = Messages.message(RING, 48 + members.size() * Integer.BYTES)
+        ByteBuffer event = IpcMessages.message(RING, 48 + members.size() * Integer.BYTES)
                 .putInt(24, ring.representative())
                 .putLong(32, ring.sequence())
                 .putInt(40, members.size());
@@ -154,7 +154,7 @@ final class CpgResponses {
 
     /** Creates a reusable header for a group's {@link #MESSAGE} events. {@link #putMessage} completes it. */
     static ByteBuffer newMessage(GroupName group) {
-        ByteBuffer head = Messages.message(MESSAGE, MESSAGE_BYTES);
+        ByteBuffer head = IpcMessages.message(MESSAGE, MESSAGE_BYTES);
         putGroup(head, group);
         return head;
     }
@@ -168,7 +168,7 @@ final class CpgResponses {
 
     /** Creates a reusable header for a group's {@link #PART_MESSAGE} events. {@link #putPartMessage} completes it. */
     static ByteBuffer newPartMessage(GroupName group) {
-        ByteBuffer head = Messages.message(PART_MESSAGE, PART_MESSAGE_BYTES);
+        ByteBuffer head = IpcMessages.message(PART_MESSAGE, PART_MESSAGE_BYTES);
         putGroup(head, group);
         return head;
     }

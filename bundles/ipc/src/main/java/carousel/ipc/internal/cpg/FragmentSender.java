@@ -6,7 +6,7 @@ import carousel.api.cpg.FragmentType;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession.Progress;
 import carousel.ipc.internal.cpg.LongMessageBudget.Reservation;
-import carousel.ipc.internal.message.Replies;
+import carousel.ipc.internal.message.ClientReplies;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ final class FragmentSender {
     private final IpcClient client;
     private final CpgSession session;
     private final LongMessageBudget budget;
-    private final Replies replies;
+    private final ClientReplies replies;
 
     /** The reservation of the incomplete message, or null if there is none. */
     private @Nullable Reservation reservation;
@@ -35,7 +35,7 @@ final class FragmentSender {
         this.client = client;
         this.session = session;
         this.budget = budget;
-        replies = new Replies(client);
+        replies = new ClientReplies(client);
     }
 
     /** Serves a {@link CpgRequests#PART} request. */

@@ -7,8 +7,8 @@ import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
-import carousel.ipc.internal.message.Messages;
-import carousel.ipc.internal.message.Replies;
+import carousel.ipc.internal.message.IpcMessages;
+import carousel.ipc.internal.message.ClientReplies;
 import carousel.ipc.internal.message.Tracking;
 import java.nio.ByteBuffer;
 
@@ -19,14 +19,14 @@ final class QuorumIpcSession implements IpcSession {
 
     private final Quorum quorum;
     private final IpcClient client;
-    private final Replies replies;
+    private final ClientReplies replies;
     private int model = MODEL_0;
     private final Tracking tracking;
 
     QuorumIpcSession(Quorum quorum, IpcClient client) {
         this.quorum = quorum;
         this.client = client;
-        replies = new Replies(client);
+        replies = new ClientReplies(client);
         tracking = new Tracking(client, QuorumMessages.TRACK_RESPONSE);
     }
 
@@ -36,16 +36,16 @@ final class QuorumIpcSession implements IpcSession {
             case QuorumMessages.QUORATE ->
                 replies.now(QuorumMessages.response(
                         QuorumMessages.QUORATE_RESPONSE,
-                        Messages.OK,
+                        IpcMessages.OK,
                         quorum.state().quorate() ? 1 : 0));
             case QuorumMessages.TRACK ->
                 tracking.begin(QuorumMessages.number(request), subscriber -> quorum.track(listener(subscriber)));
             case QuorumMessages.TRACK_STOP -> {
                 tracking.end();
-                yield replies.now(Messages.ok(QuorumMessages.TRACK_STOP_RESPONSE));
+                yield replies.now(IpcMessages.ok(QuorumMessages.TRACK_STOP_RESPONSE));
             }
             case QuorumMessages.TYPE ->
-                replies.now(QuorumMessages.response(QuorumMessages.TYPE_RESPONSE, Messages.OK, type()));
+                replies.now(QuorumMessages.response(QuorumMessages.TYPE_RESPONSE, IpcMessages.OK, type()));
             default -> selectModel(QuorumMessages.number(request));
         };
     }
@@ -59,7 +59,7 @@ final class QuorumIpcSession implements IpcSession {
         if (known) {
             model = chosen;
         }
-        int status = known ? Messages.OK : CorosyncStatus.INVALID_PARAM.number();
+        int status = known ? IpcMessages.OK : CorosyncStatus.INVALID_PARAM.number();
         return replies.now(QuorumMessages.response(QuorumMessages.MODEL_RESPONSE, status, type()));
     }
 

@@ -3,7 +3,7 @@ package carousel.ipc.internal.quorum;
 import carousel.api.ipc.IpcService;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.QuorumState;
-import carousel.ipc.internal.message.Messages;
+import carousel.ipc.internal.message.IpcMessages;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -57,25 +57,25 @@ final class QuorumMessages {
     }
 
     static ByteBuffer response(int id, int error, int number) {
-        return Messages.message(id, SHORT_BYTES, error).putInt(24, number);
+        return IpcMessages.message(id, SHORT_BYTES, error).putInt(24, number);
     }
 
     static ByteBuffer state(QuorumState state) {
-        ByteBuffer event = Messages.message(STATE, 48 + state.members().size() * Integer.BYTES)
+        ByteBuffer event = IpcMessages.message(STATE, 48 + state.members().size() * Integer.BYTES)
                 .putInt(24, state.quorate() ? 1 : 0)
                 .putLong(32, state.ring().sequence())
                 .putInt(40, state.members().size());
-        Messages.putInts(event, 44, state.members());
+        IpcMessages.putInts(event, 44, state.members());
         return event;
     }
 
     static ByteBuffer quorum(QuorumState state) {
-        ByteBuffer event = Messages.message(QUORUM, 56 + state.members().size() * Integer.BYTES)
+        ByteBuffer event = IpcMessages.message(QUORUM, 56 + state.members().size() * Integer.BYTES)
                 .putInt(24, state.quorate() ? 1 : 0)
                 .putInt(32, state.ring().representative())
                 .putLong(40, state.ring().sequence())
                 .putInt(48, state.members().size());
-        Messages.putInts(event, 52, state.members());
+        IpcMessages.putInts(event, 52, state.members());
         return event;
     }
 
@@ -83,13 +83,13 @@ final class QuorumMessages {
         List<Integer> members = change.members();
         List<Integer> joined = change.joined();
         List<Integer> left = change.left();
-        ByteBuffer event = Messages.message(NODES, 64 + (members.size() + joined.size() + left.size()) * Integer.BYTES)
+        ByteBuffer event = IpcMessages.message(NODES, 64 + (members.size() + joined.size() + left.size()) * Integer.BYTES)
                 .putInt(24, change.ring().representative())
                 .putLong(32, change.ring().sequence())
                 .putInt(40, members.size())
                 .putInt(48, joined.size())
                 .putInt(56, left.size());
-        Messages.putInts(event, Messages.putInts(event, Messages.putInts(event, 60, members), joined), left);
+        IpcMessages.putInts(event, IpcMessages.putInts(event, IpcMessages.putInts(event, 60, members), joined), left);
         return event;
     }
 }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * One client's connection to one service. It passes requests to the session one at a time, and sends or queues events.
  * Use it on the event loop only.
  */
-final class ClientConnection implements IpcClient, Channels.Listener {
+final class ClientConnection implements IpcClient, ClientChannels.Listener {
     /** The socket on which the connection was set up. */
     interface Setup {
         /** Notifies the client of an event in shared memory. */
@@ -77,7 +77,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     private final IpcService service;
     private final ClientIdentity identity;
     private final EventLoop loop;
-    private final Channels channels;
+    private final ClientChannels channels;
     private final Setup setup;
     private final EventBacklog backlog;
     private final Consumer<ClientConnection> onClosed;
@@ -90,7 +90,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     private Object flowGroup;
     private Lifecycle lifecycle = Lifecycle.OPEN;
     private RequestState requestState = RequestState.IDLE;
-    private final FlowControl flowControl;
+    private final ClientFlowControl flowControl;
     private final ClientActivity activity = new ClientActivity();
     private final BusyClientPolling polling;
 
@@ -111,7 +111,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             IpcService service,
             ClientIdentity identity,
             EventLoop loop,
-            Channels channels,
+            ClientChannels channels,
             Setup setup,
             EventBacklog backlog,
             ConnectionStatistics statistics,
@@ -126,7 +126,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         queued = new EventQueue(backlog.memory());
         polling = new BusyClientPolling(loop, this::serve, Runtime.getRuntime().availableProcessors());
         this.statistics = statistics;
-        flowControl = new FlowControl(channels, statistics);
+        flowControl = new ClientFlowControl(channels, statistics);
         this.onClosed = onClosed;
     }
 

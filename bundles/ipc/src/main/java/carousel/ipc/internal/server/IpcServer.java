@@ -309,7 +309,7 @@ public final class IpcServer implements StatisticsSource {
                 Integer.toUnsignedString(groupId));
     }
 
-    Channels openChannels(String service, ClientIdentity client, int descriptor, Channels.Listener listener)
+    ClientChannels openChannels(String service, ClientIdentity client, int descriptor, ClientChannels.Listener listener)
             throws IOException {
         ConnectionDirectory directory = new ConnectionDirectory(SHARED_MEMORY, client.processId(), descriptor);
         return type == IpcType.SOCKET
@@ -320,7 +320,7 @@ public final class IpcServer implements StatisticsSource {
     ClientConnection connection(
             IpcService service,
             ClientIdentity client,
-            Channels channels,
+            ClientChannels channels,
             EpollDomainSocketChannel setup,
             Consumer<ClientConnection> gone) {
         String prefix = PREFIX + "service" + service.id() + "." + Integer.toUnsignedString(client.processId()) + ".0x"

@@ -267,10 +267,10 @@ final class ServiceSocket {
         }
 
         private void accept(ClientIdentity identity) {
-            Channels channels;
+            ClientChannels channels;
             try {
                 channels = server.openChannels(
-                        service.name(), identity, channel.fd().intValue(), new Channels.Listener() {
+                        service.name(), identity, channel.fd().intValue(), new ClientChannels.Listener() {
                             @Override
                             public void requestsAvailable() {
                                 ClientConnection served = connection;

@@ -58,7 +58,7 @@ public final class SetupMessages {
     }
 
     /** Builds a response that accepts the client. */
-    static ByteBuffer welcome(Channels.Names names, int maxMessageBytes) {
+    static ByteBuffer welcome(ClientChannels.Names names, int maxMessageBytes) {
         return welcome(names.connectionType(), names.request(), names.response(), names.event(), maxMessageBytes);
     }
 

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the channels as three ring buffers in memory shared with the client (ipc-wire 2). */
-final class SharedMemoryChannels implements Channels {
+final class SharedMemoryChannels implements ClientChannels {
     private static final int CONNECTION_TYPE = 1;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *      16  event channel
  * </pre>
  */
-final class SocketChannels implements Channels {
+final class SocketChannels implements ClientChannels {
     private static final int CONNECTION_TYPE = 0;
     private static final int CONTROL_BYTES = 24;
     private static final int REQUEST = 0;

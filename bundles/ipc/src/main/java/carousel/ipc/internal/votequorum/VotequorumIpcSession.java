@@ -8,8 +8,8 @@ import carousel.api.quorum.QuorumDevice;
 import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumListener;
 import carousel.api.totem.RingId;
-import carousel.ipc.internal.message.Messages;
-import carousel.ipc.internal.message.Replies;
+import carousel.ipc.internal.message.IpcMessages;
+import carousel.ipc.internal.message.ClientReplies;
 import carousel.ipc.internal.message.Tracking;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class VotequorumIpcSession implements IpcSession {
     private final Votequorum votequorum;
     private final IpcClient client;
-    private final Replies replies;
+    private final ClientReplies replies;
     private final Tracking tracking;
     private final IntPredicate hasNewLibrary;
 
@@ -39,7 +39,7 @@ final class VotequorumIpcSession implements IpcSession {
         this.hasNewLibrary = hasNewLibrary;
         this.votequorum = votequorum;
         this.client = client;
-        replies = new Replies(client);
+        replies = new ClientReplies(client);
         tracking = new Tracking(client, VotequorumResponses.STATUS);
     }
 
@@ -79,7 +79,7 @@ final class VotequorumIpcSession implements IpcSession {
                         votequorum.extraInformation(VotequorumRequests.nodeId(request)),
                         VotequorumResponses::extra,
                         VotequorumResponses::extraError);
-            default -> replies.now(Messages.error(VotequorumResponses.STATUS, CorosyncStatus.NOT_SUPPORTED));
+            default -> replies.now(IpcMessages.error(VotequorumResponses.STATUS, CorosyncStatus.NOT_SUPPORTED));
         };
     }
 
@@ -92,7 +92,7 @@ final class VotequorumIpcSession implements IpcSession {
 
     private Progress setExtra(byte @Nullable [] information) {
         return information == null
-                ? replies.now(Messages.error(VotequorumResponses.STATUS, CorosyncStatus.INVALID_PARAM))
+                ? replies.now(IpcMessages.error(VotequorumResponses.STATUS, CorosyncStatus.INVALID_PARAM))
                 : status(votequorum.setDeviceExtraInformation(information));
     }
 
@@ -107,8 +107,8 @@ final class VotequorumIpcSession implements IpcSession {
     private Progress trackStop() {
         return replies.now(
                 tracking.end()
-                        ? Messages.ok(VotequorumResponses.STATUS)
-                        : Messages.error(VotequorumResponses.STATUS, CorosyncStatus.NOT_EXIST));
+                        ? IpcMessages.ok(VotequorumResponses.STATUS)
+                        : IpcMessages.error(VotequorumResponses.STATUS, CorosyncStatus.NOT_EXIST));
     }
 
     @Override

@@ -2,7 +2,7 @@ package carousel.ipc.internal.votequorum;
 
 import carousel.api.ipc.IpcService;
 import carousel.api.totem.RingId;
-import carousel.ipc.internal.message.Messages;
+import carousel.ipc.internal.message.IpcMessages;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -79,11 +79,11 @@ final class VotequorumRequests {
     }
 
     static String name(ByteBuffer request) {
-        return Messages.text(request, FIRST, NAME_BYTES);
+        return IpcMessages.text(request, FIRST, NAME_BYTES);
     }
 
     static String newName(ByteBuffer request) {
-        return Messages.text(request, NEW_NAME, NAME_BYTES);
+        return IpcMessages.text(request, NEW_NAME, NAME_BYTES);
     }
 
     /** Returns the extra information, or null if its length field exceeds the request or the maximum. */

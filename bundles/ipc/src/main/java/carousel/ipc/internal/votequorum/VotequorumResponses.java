@@ -4,7 +4,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.totem.RingId;
-import carousel.ipc.internal.message.Messages;
+import carousel.ipc.internal.message.IpcMessages;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -49,7 +49,7 @@ final class VotequorumResponses {
 
     static ByteBuffer information(VotequorumInfo info, boolean hasExtraInformation) {
         NodeVotes node = info.node();
-        ByteBuffer response = Messages.message(INFORMATION, INFORMATION_BYTES)
+        ByteBuffer response = IpcMessages.message(INFORMATION, INFORMATION_BYTES)
                 .putInt(24, node.nodeId())
                 .putInt(28, node.state().number())
                 .putInt(32, (int) node.votes())
@@ -59,7 +59,7 @@ final class VotequorumResponses {
                 .putInt(48, (int) info.quorum())
                 .putInt(52, flags(info) | (hasExtraInformation ? EXTRA_INFORMATION : 0))
                 .putInt(56, (int) info.deviceVotes());
-        Messages.putText(response, NAME, NAME_BYTES, info.deviceName());
+        IpcMessages.putText(response, NAME, NAME_BYTES, info.deviceName());
         return response;
     }
 
@@ -77,17 +77,17 @@ final class VotequorumResponses {
     }
 
     static ByteBuffer informationError(CorosyncStatus status) {
-        return Messages.message(INFORMATION, INFORMATION_BYTES, status.number());
+        return IpcMessages.message(INFORMATION, INFORMATION_BYTES, status.number());
     }
 
     static ByteBuffer extra(byte[] information) {
-        return Messages.message(EXTRA, EXTRA_BYTES + information.length)
+        return IpcMessages.message(EXTRA, EXTRA_BYTES + information.length)
                 .putInt(24, information.length)
                 .put(EXTRA_DATA, information);
     }
 
     static ByteBuffer extraChanged(long context, int nodeId, byte[] information) {
-        return Messages.message(EXTRA_CHANGED, 48 + information.length)
+        return IpcMessages.message(EXTRA_CHANGED, 48 + information.length)
                 .putLong(24, context)
                 .putInt(32, nodeId)
                 .putInt(40, information.length)
@@ -95,22 +95,22 @@ final class VotequorumResponses {
     }
 
     static ByteBuffer extraError(CorosyncStatus status) {
-        return Messages.message(EXTRA, EXTRA_BYTES, status.number());
+        return IpcMessages.message(EXTRA, EXTRA_BYTES, status.number());
     }
 
     static ByteBuffer nodes(long context, RingId ring, List<Integer> members) {
-        ByteBuffer event = Messages.message(NODES, 56 + members.size() * Integer.BYTES)
+        ByteBuffer event = IpcMessages.message(NODES, 56 + members.size() * Integer.BYTES)
                 .putLong(24, context)
                 .putInt(32, ring.representative())
                 .putLong(40, ring.sequence())
                 .putInt(48, members.size());
-        Messages.putInts(event, 56, members);
+        IpcMessages.putInts(event, 56, members);
         return event;
     }
 
     /** Builds a quorum event. The list includes dead nodes. */
     static ByteBuffer quorum(long context, boolean quorate, List<NodeVotes> nodes) {
-        ByteBuffer event = Messages.message(QUORUM, 48 + nodes.size() * Long.BYTES)
+        ByteBuffer event = IpcMessages.message(QUORUM, 48 + nodes.size() * Long.BYTES)
                 .putInt(24, quorate ? 1 : 0)
                 .putLong(32, context)
                 .putInt(40, nodes.size());
@@ -123,6 +123,6 @@ final class VotequorumResponses {
     }
 
     static ByteBuffer expectedVotes(long context, long votes) {
-        return Messages.message(EXPECTED_VOTES, 40).putLong(24, context).putInt(32, (int) votes);
+        return IpcMessages.message(EXPECTED_VOTES, 40).putLong(24, context).putInt(32, (int) votes);
     }
 }

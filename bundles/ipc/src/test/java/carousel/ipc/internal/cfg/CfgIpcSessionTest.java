@@ -16,7 +16,7 @@ import carousel.api.cfg.ShutdownListener;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.ipc.IpcSession.Progress;
 import carousel.ipc.internal.message.FakeClient;
-import carousel.ipc.internal.message.Messages;
+import carousel.ipc.internal.message.IpcMessages;
 import carousel.ipc.internal.message.Recording;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -202,8 +202,8 @@ class CfgIpcSessionTest {
     void reportsOnlyTheRemoteAddressWithoutKnet() {
         NodeState node = new NodeState(2, false, true, 0, FakeCfg.state(2).links(), "udpu");
         ByteBuffer status = CfgResponses.nodeStatus(node, (byte) 1);
-        assertEquals("10.77.0.2", Messages.text(status, 48, 256));
-        assertEquals("", Messages.text(status, 304, 256));
+        assertEquals("10.77.0.2", IpcMessages.text(status, 48, 256));
+        assertEquals("", IpcMessages.text(status, 304, 256));
         assertEquals(ByteBuffer.allocate(3), status.slice(35, 3));
     }
 

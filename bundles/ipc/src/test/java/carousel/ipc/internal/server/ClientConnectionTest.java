@@ -62,12 +62,12 @@ class ClientConnectionTest extends ConnectionFixture {
         sendRequest(1, 2);
         connection.requestsAvailable();
         assertEquals(List.of(1), service.served);
-        assertEquals(List.of(Channels.NO_MULTICAST), channels.flow);
+        assertEquals(List.of(ClientChannels.NO_MULTICAST), channels.flow);
         service.progress = IpcSession.Progress.DONE;
         connection.resume();
         loop.run();
         assertEquals(List.of(1, 1, 2), service.served);
-        assertEquals(List.of(Channels.NO_MULTICAST, Channels.FLOW), channels.flow);
+        assertEquals(List.of(ClientChannels.NO_MULTICAST, ClientChannels.FLOW), channels.flow);
         assertEquals(1, statistics.flowControlled);
         assertEquals(2, statistics.requests);
     }

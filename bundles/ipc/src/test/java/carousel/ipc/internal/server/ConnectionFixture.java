@@ -42,7 +42,7 @@ abstract class ConnectionFixture {
         return connect(backlog, channels);
     }
 
-    ClientConnection connect(EventBacklog backlog, Channels channels) {
+    ClientConnection connect(EventBacklog backlog, ClientChannels channels) {
         ClientConnection made = new ClientConnection(
                 service,
                 new ClientIdentity(1, 0, 0, MAX_BYTES),
@@ -166,7 +166,7 @@ abstract class ConnectionFixture {
         }
     }
 
-    static final class FakeChannels implements Channels {
+    static final class FakeChannels implements ClientChannels {
         final Queue<ByteBuffer> requests = new ArrayDeque<>();
         final List<String> responses = new ArrayList<>();
         final List<Integer> events = new ArrayList<>();

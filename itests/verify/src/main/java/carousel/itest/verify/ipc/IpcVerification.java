@@ -3,7 +3,7 @@ package carousel.itest.verify.ipc;
 import carousel.api.CorosyncStatus;
 import carousel.api.ipc.IpcService;
 import carousel.api.ipc.IpcSession;
-import carousel.ipc.internal.message.Messages;
+import carousel.ipc.internal.message.IpcMessages;
 import carousel.ipc.internal.server.SetupMessages;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -159,7 +159,7 @@ public final class IpcVerification {
             int id = request.getInt(REQUEST_ID);
             int smallest = service.smallestRequestBytes(id);
             if (smallest == IpcService.UNKNOWN_REQUEST || smallest > request.limit()) {
-                client.respond(Messages.error(REFUSED_ID, CorosyncStatus.INVALID_PARAM));
+                client.respond(IpcMessages.error(REFUSED_ID, CorosyncStatus.INVALID_PARAM));
             } else {
                 try {
                     session.request(id, request);

@@ -32,19 +32,19 @@ public final class KeyStore implements Icmap {
 
     @Override
     public synchronized @Nullable CmapValue get(String key) {
-        KeyRules.check(key);
+        KeyValidation.check(key);
         return values.get(key);
     }
 
     @Override
     public synchronized void set(String key, CmapValue value) {
-        KeyRules.check(key, value);
+        KeyValidation.check(key, value);
         put(key, value);
     }
 
     @Override
     public synchronized void setAll(Map<String, CmapValue> newValues) {
-        newValues.forEach(KeyRules::check);
+        newValues.forEach(KeyValidation::check);
         new TreeMap<>(newValues).forEach(this::put);
     }
 
@@ -59,7 +59,7 @@ public final class KeyStore implements Icmap {
 
     @Override
     public synchronized boolean delete(String key) {
-        KeyRules.check(key);
+        KeyValidation.check(key);
         return remove(key);
     }
 

@@ -69,7 +69,7 @@ final class MapAccess implements Cmap {
     @Override
     public CompletableFuture<CmapValue> get(CmapMap map, String key) {
         return handle(() -> {
-            KeyRules.check(key);
+            KeyValidation.check(key);
             CmapValue stored = map == CmapMap.ICMAP ? store.get(key) : null;
             if (stored != null) {
                 return CompletableFuture.completedFuture(stored);
@@ -107,8 +107,8 @@ final class MapAccess implements Cmap {
             if (map == CmapMap.STATS) {
                 return clear(key);
             }
-            KeyRules.check(key, value);
-            ReadOnlyKeys.check(key);
+            KeyValidation.check(key, value);
+            WriteProtectedKeys.check(key);
             if (isConfiguration(key)) {
                 return change(key, value);
             }
@@ -158,8 +158,8 @@ final class MapAccess implements Cmap {
             if (map == CmapMap.STATS) {
                 throw writeOnly(key, "deleted");
             }
-            KeyRules.check(key);
-            ReadOnlyKeys.check(key);
+            KeyValidation.check(key);
+            WriteProtectedKeys.check(key);
             if (store.get(key) == null) {
                 throw missing(key);
             }
@@ -191,8 +191,8 @@ final class MapAccess implements Cmap {
             if (map == CmapMap.STATS) {
                 throw writeOnly(key, "incremented or decremented");
             }
-            KeyRules.check(key);
-            ReadOnlyKeys.check(key);
+            KeyValidation.check(key);
+            WriteProtectedKeys.check(key);
             CmapValue before = store.get(key);
             if (before == null) {
                 throw missing(key);

@@ -49,7 +49,7 @@ public final class CpgComponent implements Cpg {
     private final ExecutorService pool = Executors.newCachedThreadPool(threads());
     /** Futures complete on the common pool, which adds threads when a callback blocks on another future. */
     private final CpgService service = new CpgService(
-            ForkJoinPool.commonPool(), new Backlog(Runtime.getRuntime().maxMemory()));
+            ForkJoinPool.commonPool(), new ListenerBacklog(Runtime.getRuntime().maxMemory()));
 
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<GroupRelay> relay;

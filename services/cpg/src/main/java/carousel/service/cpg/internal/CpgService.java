@@ -37,13 +37,13 @@ final class CpgService implements ClusterService {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
     private final Executor results;
-    private final Backlog backlog;
+    private final ListenerBacklog backlog;
     private final MessageMemory memory = new MessageMemory();
     private final GroupTable groups = new GroupTable();
     private final Sender sender = new Sender(this);
     private final LingerPolicy lingerPolicy = new LingerPolicy();
-    private final Delivery delivery;
-    private final Relay relay = new Relay(this, groups, sender);
+    private final SessionDelivery delivery;
+    private final SatelliteRelay relay = new SatelliteRelay(this, groups, sender);
     private final MembershipSync sync = new MembershipSync(this, groups, relay);
 
     /** The sessions that have not ended. Modified by any thread. */
@@ -83,10 +83,10 @@ final class CpgService implements ClusterService {
      *     run tasks concurrently, so that one task never waits for another
      * @param backlog limits the data queued for listeners
      */
-    CpgService(Executor results, Backlog backlog) {
+    CpgService(Executor results, ListenerBacklog backlog) {
         this.results = results;
         this.backlog = backlog;
-        delivery = new Delivery(groups, backlog, memory, sessions, this::atEndOfTurn);
+        delivery = new SessionDelivery(groups, backlog, memory, sessions, this::atEndOfTurn);
     }
 
     // ---- from any thread
@@ -145,7 +145,7 @@ final class CpgService implements ClusterService {
     }
 
     /** Returns the relay that sends and receives for this node's satellites. Use it on the event loop only. */
-    Relay relay() {
+    SatelliteRelay relay() {
         return relay;
     }
 
@@ -162,7 +162,7 @@ final class CpgService implements ClusterService {
         return sync.ring();
     }
 
-    Backlog backlog() {
+    ListenerBacklog backlog() {
         return backlog;
     }
 

@@ -28,7 +28,7 @@ final class Mailbox {
     private record Batch(long sizeBytes, int calls, IntConsumer call, Runnable release) {}
 
     private final Executor executor;
-    private final Backlog backlog;
+    private final ListenerBacklog backlog;
     private final Runnable onDrained;
     private final Runnable onRejected;
 
@@ -55,7 +55,7 @@ final class Mailbox {
      * @param onDrained called on any thread when the mailbox has become empty
      * @param onRejected called on the posting thread when the executor rejects work; the mailbox is then closed
      */
-    Mailbox(Executor executor, Backlog backlog, Runnable onDrained, Runnable onRejected) {
+    Mailbox(Executor executor, ListenerBacklog backlog, Runnable onDrained, Runnable onRejected) {
         this.executor = executor;
         this.backlog = backlog;
         this.onDrained = onDrained;

@@ -29,7 +29,7 @@ final class MembershipSync {
 
     private final CpgService service;
     private final GroupTable groups;
-    private final Relay relay;
+    private final SatelliteRelay relay;
 
     /** The members of the last ring whose synchronisation completed. */
     private List<Integer> activated = List.of();
@@ -53,7 +53,7 @@ final class MembershipSync {
     /** A join list and the node on whose behalf it is sent. */
     private record JoinList(int nodeId, ByteBuffer message) {}
 
-    MembershipSync(CpgService service, GroupTable groups, Relay relay) {
+    MembershipSync(CpgService service, GroupTable groups, SatelliteRelay relay) {
         this.service = service;
         this.groups = groups;
         this.relay = relay;

@@ -404,7 +404,7 @@ class CpgServiceTest {
     void sendUsesExecutorOnlyForFailures() {
         List<Runnable> tasks = new ArrayList<>();
         List<Throwable> failures = new ArrayList<>();
-        FakeRing.Node three = ring.node(3, new CpgService(tasks::add, new Backlog(FakeRing.HEAP_BYTES)));
+        FakeRing.Node three = ring.node(3, new CpgService(tasks::add, new ListenerBacklog(FakeRing.HEAP_BYTES)));
         three.service.attach(three);
         ring.form(three);
         RecordingListener listener = new RecordingListener();
@@ -428,7 +428,8 @@ class CpgServiceTest {
 
     @Test
     void resultMayWaitForAnotherResult() throws Exception {
-        FakeRing.Node three = ring.node(3, new CpgService(ForkJoinPool.commonPool(), new Backlog(FakeRing.HEAP_BYTES)));
+        FakeRing.Node three =
+                ring.node(3, new CpgService(ForkJoinPool.commonPool(), new ListenerBacklog(FakeRing.HEAP_BYTES)));
         three.service.attach(three);
         ring.form(three);
         CpgSession a = three.join("g", new RecordingListener());

@@ -214,7 +214,7 @@ final class FakeRing {
     private long deliveries;
 
     Node node(int id) {
-        return node(id, new CpgService(Runnable::run, new Backlog(HEAP_BYTES)));
+        return node(id, new CpgService(Runnable::run, new ListenerBacklog(HEAP_BYTES)));
     }
 
     /** A node whose service runs. */

@@ -56,7 +56,7 @@ final class FakeSatellite implements ServiceContext {
 
     private final int id;
     private final FakeRing.Node loop;
-    final CpgService service = new CpgService(Runnable::run, new Backlog(FakeRing.HEAP_BYTES));
+    final CpgService service = new CpgService(Runnable::run, new ListenerBacklog(FakeRing.HEAP_BYTES));
     private final Map<CpgMessages.GroupProcess, ByteBuffer> joins = new LinkedHashMap<>();
     private final Queue<ByteBuffer> echo = new ArrayDeque<>();
     private FakeRing.@Nullable Node parent;

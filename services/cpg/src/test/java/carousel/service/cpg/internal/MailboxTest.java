@@ -15,7 +15,7 @@ class MailboxTest {
     private final List<String> log = new ArrayList<>();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Mailbox mailbox =
-            new Mailbox(tasks::add, new Backlog(1 << 20), () -> log.add("drained"), () -> log.add("refused"));
+            new Mailbox(tasks::add, new ListenerBacklog(1 << 20), () -> log.add("drained"), () -> log.add("refused"));
 
     private void run() {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
@@ -91,7 +91,7 @@ class MailboxTest {
         post("late");
         run();
         assertEquals(List.of("first", "drained"), log);
-        Mailbox cleared = new Mailbox(tasks::add, new Backlog(1 << 20), () -> {}, () -> {});
+        Mailbox cleared = new Mailbox(tasks::add, new ListenerBacklog(1 << 20), () -> {}, () -> {});
         cleared.post(7, () -> log.add("never"));
         cleared.clear();
         run();
@@ -105,7 +105,7 @@ class MailboxTest {
                 task -> {
                     throw new RejectedExecutionException();
                 },
-                new Backlog(1 << 20),
+                new ListenerBacklog(1 << 20),
                 () -> log.add("drained"),
                 () -> log.add("refused"));
         rejecting.post(7, () -> log.add("never"));

@@ -60,7 +60,7 @@ public final class MonComponent {
             @Reference(target = "(carousel.exit.status=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
                     IntSupplier exitStatus) {
         Bundle framework = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID);
-        watchdog = new WatchdogService(new NodeProcess(
+        watchdog = new WatchdogService(new WatchdogProcess(
                 worker,
                 BOOT_ID,
                 () -> framework.getState() == Bundle.STOPPING,
@@ -68,7 +68,7 @@ public final class MonComponent {
                 expiry(framework.getBundleContext())));
     }
 
-    /** Returns {@link NodeProcess#expiry}. It is kept as a service of the system bundle, to survive bundle restarts. */
+    /** Returns {@link WatchdogProcess#expiry}. It is kept as a service of the system bundle, to survive bundle restarts. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // The cast is safe: only this method registers the service.
     private static AtomicReference<@Nullable Runnable> expiry(BundleContext system) {
         try {

@@ -29,7 +29,7 @@ final class WatchdogDevice {
     private final int configuredSeconds;
     private final Watchdogs system;
     private final ArmedMarker marker;
-    private final NodeProcess process;
+    private final WatchdogProcess process;
     private final EventLoop loop;
     private final LoopTimer delayedOpen;
     private final LoopTimer keepalive;
@@ -43,7 +43,7 @@ final class WatchdogDevice {
             int timeoutSeconds,
             Watchdogs system,
             Path stateDirectory,
-            NodeProcess process,
+            WatchdogProcess process,
             EventLoop loop) {
         this.path = path;
         this.configuredSeconds = timeoutSeconds;

@@ -32,7 +32,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     /** The keys that a monitor updates regularly. A change of any other key restarts the resource's timer. */
     private static final Set<String> READINGS = Set.of("last_updated", "current");
 
-    private final NodeProcess process;
+    private final WatchdogProcess process;
     private volatile @Nullable Watchdogs watchdogs;
 
     // The following fields are confined to the loop.
@@ -48,7 +48,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     /** Whether a device is configured but the native service that opens it is not available yet. */
     private boolean isAwaitingSystem;
 
-    WatchdogService(NodeProcess process) {
+    WatchdogService(WatchdogProcess process) {
         super(SERVICE_ID, "wd", "corosync watchdog service", LOG);
         this.process = process;
     }

@@ -105,7 +105,7 @@ class WatchdogServiceTest {
     }
 
     private WatchdogService newService() {
-        return new WatchdogService(new NodeProcess(
+        return new WatchdogService(new WatchdogProcess(
                 Runnable::run, directory.resolve("boot_id"), () -> isExiting, () -> exitStatus, expiry));
     }
 

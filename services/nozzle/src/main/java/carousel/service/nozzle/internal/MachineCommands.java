@@ -13,7 +13,7 @@ import java.util.List;
  * Runs programs with a timeout. Their output goes to a temporary file: with a pipe, a background process of a script
  * would die of SIGPIPE after the script has exited.
  */
-final class MachineCommands implements Commands {
+final class MachineCommands implements ExternalCommands {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_REPORTED_BYTES = 500;
     private static final Path NULL_DEVICE = Path.of("/dev/null");

@@ -36,7 +36,7 @@ final class NozzleService extends AbstractClusterService implements LocalService
     private static final long MAX_RETRY_MILLIS = 30_000;
 
     private final VirtualInterfaces interfaces;
-    private final Commands commands;
+    private final ExternalCommands commands;
     private final Executor worker;
 
     // Confined to the event loop.
@@ -67,7 +67,7 @@ final class NozzleService extends AbstractClusterService implements LocalService
      * @param commands runs {@code ip} and the administrator's scripts
      * @param worker runs tasks one at a time; the tasks may block
      */
-    NozzleService(VirtualInterfaces interfaces, Commands commands, Executor worker) {
+    NozzleService(VirtualInterfaces interfaces, ExternalCommands commands, Executor worker) {
         super(SERVICE_ID, "nozzle", "nozzle");
         this.interfaces = interfaces;
         this.commands = commands;

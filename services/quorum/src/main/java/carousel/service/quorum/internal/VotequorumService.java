@@ -46,7 +46,7 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
     /** Opens the file that stores the highest expected votes. */
     private final Function<ServiceContext, TrackingFile> tracking;
 
-    private final Outbox outbox = new Outbox();
+    private final UnsentMessages outbox = new UnsentMessages();
 
     private @Nullable Session session;
     private boolean synchronising;
@@ -76,7 +76,7 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
         return session;
     }
 
-    Outbox outbox() {
+    UnsentMessages outbox() {
         return outbox;
     }
 
@@ -112,7 +112,7 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
         calls.detach();
         if (running != null) {
             if (running.count.rules().start().allowDownscale()) {
-                Outbox.sendNow(running.ring, ownInfo(running.count, VoterFlags.LEAVING));
+                UnsentMessages.sendNow(running.ring, ownInfo(running.count, VoterFlags.LEAVING));
             }
             running.lastManStandingTimer.cancel();
             running.device.close();
@@ -263,17 +263,17 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
      * idempotent.
      */
     private static boolean sendState(Session running) {
-        return Outbox.sendNow(running.ring, ownInfo(running.count, 0))
-                && Outbox.sendNow(running.ring, deviceInfo(running.count))
+        return UnsentMessages.sendNow(running.ring, ownInfo(running.count, 0))
+                && UnsentMessages.sendNow(running.ring, deviceInfo(running.count))
                 && (running.device.name().isEmpty()
-                        || Outbox.sendNow(running.ring, VoteMessages.deviceRegistration(true, running.device.name())))
+                        || UnsentMessages.sendNow(running.ring, VoteMessages.deviceRegistration(true, running.device.name())))
                 && sendExtraInformation(running);
     }
 
     private static boolean sendExtraInformation(Session running) {
         Voter own = running.count.own();
         return !own.has(VoterFlags.EXTRA_INFORMATION)
-                || Outbox.sendNow(running.ring, VoteMessages.extraInformation(own.nodeId, own.extraInformation()));
+                || UnsentMessages.sendNow(running.ring, VoteMessages.extraInformation(own.nodeId, own.extraInformation()));
     }
 
     private static ByteBuffer ownInfo(VoteCount count, int moreFlags) {
@@ -438,7 +438,7 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
             return;
         }
         changed = !(running.ring.isSynchronised()
-                && Outbox.sendNow(running.ring, ownInfo(running.count, 0))
-                && Outbox.sendNow(running.ring, deviceInfo(running.count)));
+                && UnsentMessages.sendNow(running.ring, ownInfo(running.count, 0))
+                && UnsentMessages.sendNow(running.ring, deviceInfo(running.count)));
     }
 }

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Sends and receives group messages on behalf of this node's satellites. Use it on the event loop only. */
-final class Relay implements GroupRelay {
+final class SatelliteRelay implements GroupRelay {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /** A message for a service that does not exist, which all members drop (totem-wire 12). */
@@ -74,7 +74,7 @@ final class Relay implements GroupRelay {
     private boolean wasRejected;
     private long lastMarker;
 
-    Relay(CpgService service, GroupTable groups, Sender sender) {
+    SatelliteRelay(CpgService service, GroupTable groups, Sender sender) {
         this.service = service;
         this.groups = groups;
         this.sender = sender;

@@ -17,11 +17,11 @@ import org.slf4j.LoggerFactory;
  * Delivers messages to the local sessions of their groups. Fragments are passed on as they arrive to the listeners that
  * accept them, and reassembled for the others. Use it on the event loop only.
  */
-final class Delivery {
+final class SessionDelivery {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
     private final GroupTable groups;
-    private final Backlog backlog;
+    private final ListenerBacklog backlog;
     private final MessageMemory memory;
     private final List<Session> sessions;
     private final Executor endOfTurn;
@@ -38,7 +38,12 @@ final class Delivery {
      * @param sessions a live view of the sessions that have not ended
      * @param endOfTurn runs a task on the event loop after the currently available input has been processed
      */
-    Delivery(GroupTable groups, Backlog backlog, MessageMemory memory, List<Session> sessions, Executor endOfTurn) {
+    SessionDelivery(
+            GroupTable groups,
+            ListenerBacklog backlog,
+            MessageMemory memory,
+            List<Session> sessions,
+            Executor endOfTurn) {
         this.memory = memory;
         this.endOfTurn = endOfTurn;
         this.groups = groups;

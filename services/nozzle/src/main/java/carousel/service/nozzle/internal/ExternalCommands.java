@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Runs external commands and waits for them to exit. */
 @FunctionalInterface
-interface Commands {
+interface ExternalCommands {
     /** Throws an exception with the command's output if its exit status is not 0. */
     void run(List<String> command) throws IOException;
 }

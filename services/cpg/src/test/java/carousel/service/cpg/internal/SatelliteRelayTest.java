@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Satellites in the groups of a ring of two. */
-class RelayTest {
+class SatelliteRelayTest {
     private final FakeRing ring = new FakeRing();
     private final FakeRing.Node one = ring.attached(1);
     private final FakeRing.Node two = ring.attached(2);

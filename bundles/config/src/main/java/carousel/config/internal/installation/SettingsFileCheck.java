@@ -1,7 +1,7 @@
 package carousel.config.internal.installation;
 
 import carousel.api.os.FileErrors;
-import carousel.config.internal.installation.Installation.Directories;
+import carousel.config.internal.installation.NodeInstallation.Directories;
 import carousel.text.SettingsFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the settings files of an installation with the reader and the parsers that a node uses. */
-public final class SettingsCheck {
+public final class SettingsFileCheck {
     private static final String EXTENSION = ".cfg";
     private static final String FRAMEWORK = "framework.properties";
     private static final Pattern SYSTEM_PROPERTY = Pattern.compile("-D([^=\\s]+)=(\\S*)");
@@ -27,7 +27,7 @@ public final class SettingsCheck {
     private static final Pattern MISNAMED =
             Pattern.compile("(carousel\\.[a-z]+)(\\.(conf|properties|ini|txt|CFG|cfg\\.txt))?");
 
-    private final Installation installation;
+    private final NodeInstallation installation;
     private final Directories directories;
     private final Validators validators;
 
@@ -36,7 +36,7 @@ public final class SettingsCheck {
 
     private final List<String> messages = new ArrayList<>();
 
-    private SettingsCheck(Installation installation, Validators validators) {
+    private SettingsFileCheck(NodeInstallation installation, Validators validators) {
         this.installation = installation;
         this.directories = installation.directories();
         this.validators = validators;
@@ -49,8 +49,8 @@ public final class SettingsCheck {
      * @param nodeName the option {@code --node}, or null
      */
     public static List<String> run(
-            Installation installation, Validators validators, Path configuration, @Nullable String nodeName) {
-        SettingsCheck check = new SettingsCheck(installation, validators);
+            NodeInstallation installation, Validators validators, Path configuration, @Nullable String nodeName) {
+        SettingsFileCheck check = new SettingsFileCheck(installation, validators);
         check.defineProperties(configuration, nodeName);
         check.read(check.directories.etc().resolve("start-levels.properties"));
         installation.settingsFiles().forEach(check::check);

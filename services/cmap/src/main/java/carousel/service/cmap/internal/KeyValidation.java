@@ -7,8 +7,8 @@ import carousel.api.cmap.Icmap;
 import java.nio.charset.StandardCharsets;
 
 /** Validates keys and values (services reference 5.1). */
-final class KeyRules {
-    private KeyRules() {}
+final class KeyValidation {
+    private KeyValidation() {}
 
     static void check(String key) {
         if (key.length() < Icmap.MIN_KEY_LENGTH || key.length() > Icmap.MAX_KEY_LENGTH) {

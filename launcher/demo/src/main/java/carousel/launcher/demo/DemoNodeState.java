@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
  * @param savings the fields of {@code savings:status}, by name
  * @param perSecond the rate of operations
  */
-record NodeReport(String name, String ring, List<LinkSummary> links, Map<String, String> savings, long perSecond) {
-    static NodeReport down(String name) {
-        return new NodeReport(name, "", List.of(), Map.of(), 0);
+record DemoNodeState(String name, String ring, List<LinkSummary> links, Map<String, String> savings, long perSecond) {
+    static DemoNodeState down(String name) {
+        return new DemoNodeState(name, "", List.of(), Map.of(), 0);
     }
 
     /** Parses {@code name=value} pairs that are separated by spaces. */

@@ -13,13 +13,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintains the file {@code ready} in the state directory, which exists from the end of startup until the node stops.
  */
-final class Readiness {
+final class ReadyFile {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String READY_NODE = "(&(objectClass=carousel.api.node.Node)(carousel.ready=true))";
 
     private final StateDirectory stateDirectory;
 
-    Readiness(StateDirectory stateDirectory) {
+    ReadyFile(StateDirectory stateDirectory) {
         this.stateDirectory = stateDirectory;
     }
 

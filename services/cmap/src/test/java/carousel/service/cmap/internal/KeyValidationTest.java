@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** What may be a key or a value, and how numbers wrap (services reference 5.1). */
-class KeyRulesTest {
+class KeyValidationTest {
     private static final Pattern LEGAL = Pattern.compile("[a-zA-Z0-9._\\-/:]{3,255}");
     private static final int RUNS = 20_000;
     private static final List<CmapType> INTEGERS =
@@ -23,7 +23,7 @@ class KeyRulesTest {
 
     private static boolean isTaken(String key) {
         try {
-            KeyRules.check(key);
+            KeyValidation.check(key);
             return true;
         } catch (CorosyncException e) {
             assertEquals(CorosyncStatus.NAME_TOO_LONG, e.status());
@@ -54,16 +54,16 @@ class KeyRulesTest {
 
     @Test
     void valuesHaveAtMost16384Bytes() {
-        KeyRules.check("abc", CmapValue.of("x".repeat(16_384)));
-        KeyRules.check("abc", CmapValue.of(""));
-        KeyRules.check("abc", new CmapValue.BinaryValue(new byte[16_384]));
-        KeyRules.check("abc", new CmapValue.BinaryValue(new byte[0]));
+        KeyValidation.check("abc", CmapValue.of("x".repeat(16_384)));
+        KeyValidation.check("abc", CmapValue.of(""));
+        KeyValidation.check("abc", new CmapValue.BinaryValue(new byte[16_384]));
+        KeyValidation.check("abc", new CmapValue.BinaryValue(new byte[0]));
         for (CmapValue tooLong : new CmapValue[] {
             CmapValue.of("x".repeat(16_385)),
             CmapValue.of("\u00e9".repeat(8193)),
             new CmapValue.BinaryValue(new byte[16_385])
         }) {
-            CorosyncException e = assertThrows(CorosyncException.class, () -> KeyRules.check("abc", tooLong));
+            CorosyncException e = assertThrows(CorosyncException.class, () -> KeyValidation.check("abc", tooLong));
             assertEquals(CorosyncStatus.INVALID_PARAM, e.status());
         }
     }

@@ -7,7 +7,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** Queues messages that the ring has not accepted yet. Use it on the event loop only. */
-final class Outbox {
+final class UnsentMessages {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /** Client requests are rejected once this many messages are queued. */

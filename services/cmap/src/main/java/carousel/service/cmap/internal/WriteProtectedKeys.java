@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /** The keys that clients may not write (services reference 5.2). */
-final class ReadOnlyKeys {
+final class WriteProtectedKeys {
     private static final List<String> PREFIXES = List.of(
             "internal_configuration.",
             "runtime.services.",
@@ -48,7 +48,7 @@ final class ReadOnlyKeys {
             // this key names a program that runs as root, and clients need not be root
             "maglev.hook");
 
-    private ReadOnlyKeys() {}
+    private WriteProtectedKeys() {}
 
     static void check(String key) {
         if (KEYS.contains(key) || PREFIXES.stream().anyMatch(key::startsWith)) {

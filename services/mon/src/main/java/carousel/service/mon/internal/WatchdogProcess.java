@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiry null while keepalives are allowed. After they have been stopped, holds the task that a clean shutdown
  *     runs to disarm the device. It outlives this bundle, so that a bundle restart cannot resume the keepalives.
  */
-record NodeProcess(
+record WatchdogProcess(
         Executor worker,
         Path bootIdFile,
         BooleanSupplier isExiting,

@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * Builds the keys {@code stats.knet.*} from the link counters, with libknet's names and its values for "no sample yet".
  */
-final class LinkKeys {
+final class LinkStatisticsKeys {
     private static final String HANDLE = "stats.knet.handle.";
     private static final long NO_LATENCY = 0xffff_ffffL;
     private static final long NO_DURATION = -1;
@@ -22,16 +22,16 @@ final class LinkKeys {
     private final Map<String, CmapValue> keys = new HashMap<>();
     private final String prefix;
 
-    private LinkKeys(String prefix) {
+    private LinkStatisticsKeys(String prefix) {
         this.prefix = prefix;
     }
 
     static Map<String, CmapValue> of(NodeStatus status) {
-        Map<String, CmapValue> all = new HashMap<>(new LinkKeys(HANDLE).handle(status.knet()));
+        Map<String, CmapValue> all = new HashMap<>(new LinkStatisticsKeys(HANDLE).handle(status.knet()));
         for (LinkStatus link : status.links()) {
             String prefix =
                     "stats.knet.node" + Integer.toUnsignedString(link.hostId()) + ".link" + link.linkNumber() + ".";
-            all.putAll(new LinkKeys(prefix).link(link, link.hostId() == status.nodeId()));
+            all.putAll(new LinkStatisticsKeys(prefix).link(link, link.hostId() == status.nodeId()));
         }
         return all;
     }

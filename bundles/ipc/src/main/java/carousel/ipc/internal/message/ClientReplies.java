@@ -10,13 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Responds to one client's requests, immediately or when a result becomes available. */
-public final class Replies {
+public final class ClientReplies {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
 
     private final IpcClient client;
 
     /** Creates an instance for one client. */
-    public Replies(IpcClient client) {
+    public ClientReplies(IpcClient client) {
         this.client = client;
     }
 
@@ -60,11 +60,11 @@ public final class Replies {
             Throwable problem,
             Function<? super T, ByteBuffer> toResponse,
             Function<CorosyncStatus, ByteBuffer> toError) {
-        return problem == null ? toResponse.apply(value) : toError.apply(Messages.status(problem));
+        return problem == null ? toResponse.apply(value) : toError.apply(IpcMessages.status(problem));
     }
 
     /** Responds with only a status when a call without a result completes. */
     public Progress status(int responseId, CompletableFuture<Void> done) {
-        return when(done, unused -> Messages.ok(responseId), status -> Messages.error(responseId, status));
+        return when(done, unused -> IpcMessages.ok(responseId), status -> IpcMessages.error(responseId, status));
     }
 }

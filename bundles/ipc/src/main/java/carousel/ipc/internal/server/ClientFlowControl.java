@@ -1,13 +1,13 @@
 package carousel.ipc.internal.server;
 
 /** The flow control state of one connection (ipc-wire 5.2). Use it on the event loop only. */
-final class FlowControl {
-    private final Channels channels;
+final class ClientFlowControl {
+    private final ClientChannels channels;
     private final ConnectionStatistics statistics;
     private boolean isBlocked;
     private boolean isExempt;
 
-    FlowControl(Channels channels, ConnectionStatistics statistics) {
+    ClientFlowControl(ClientChannels channels, ConnectionStatistics statistics) {
         this.channels = channels;
         this.statistics = statistics;
     }
@@ -18,7 +18,7 @@ final class FlowControl {
             isBlocked = true;
             statistics.flowControlled++;
             statistics.flowControl = true;
-            channels.flowControl(Channels.NO_MULTICAST);
+            channels.flowControl(ClientChannels.NO_MULTICAST);
         }
     }
 
@@ -27,7 +27,7 @@ final class FlowControl {
         if (isBlocked) {
             isBlocked = false;
             statistics.flowControl = false;
-            channels.flowControl(Channels.FLOW);
+            channels.flowControl(ClientChannels.FLOW);
         }
     }
 

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Selects and creates the directory for the node's persistent state. */
-public final class StateDirectory {
-    private StateDirectory() {}
+public final class StateDirectorySelector {
+    private StateDirectorySelector() {}
 
     /**
      * Returns the state directory and creates it if necessary. Uses {@code system.state_dir} if that is set, otherwise

@@ -7,13 +7,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * Counts the bytes queued for a node's listeners, and sets their limits as fractions of the Java heap. A slow listener
  * is evicted, so that the node does not run out of memory and the ring never waits for it. Thread-safe.
  */
-final class Backlog {
+final class ListenerBacklog {
     private final long heapBytes;
     private final AtomicLong queuedBytes = new AtomicLong();
 
     private final AtomicBoolean wasHigh = new AtomicBoolean();
 
-    Backlog(long heapBytes) {
+    ListenerBacklog(long heapBytes) {
         this.heapBytes = heapBytes;
     }
 

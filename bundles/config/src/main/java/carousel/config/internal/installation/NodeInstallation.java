@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The bundles and settings files that a node would start with. */
-public final class Installation {
+public final class NodeInstallation {
     /** The distribution's directory ({@code home}), and those that the options of {@code carousel-node} name. */
     public record Directories(Path home, Path etc, Path deploy, Path state) {}
 
@@ -29,7 +29,7 @@ public final class Installation {
      *
      * @param warnings receives a message for each directory that cannot be read
      */
-    public Installation(Directories directories, Consumer<String> warnings) {
+    public NodeInstallation(Directories directories, Consumer<String> warnings) {
         this.directories = directories;
         distributed = bundles(listed(directories.home.resolve("bundles"), warnings));
         // The node loads jars and settings files from both etc and deploy.
@@ -37,7 +37,7 @@ public final class Installation {
                 .distinct()
                 .forEach(directory -> settingsFiles.addAll(files(directory, warnings)));
         deployed = bundles(settingsFiles);
-        settingsFiles.removeIf(Installation::isJar);
+        settingsFiles.removeIf(NodeInstallation::isJar);
     }
 
     /** Returns the jars named in the file LIST. Other jars in the directory may be left over from an upgrade. */
@@ -72,7 +72,7 @@ public final class Installation {
 
     private static List<BundleJar> bundles(List<Path> files) {
         return files.stream()
-                .filter(Installation::isJar)
+                .filter(NodeInstallation::isJar)
                 .map(BundleJar::read)
                 .filter(Objects::nonNull)
                 .toList();

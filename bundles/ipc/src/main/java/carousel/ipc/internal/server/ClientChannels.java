@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The request, response and event channels between the node and one client. Use them on the event loop only. No method
  * blocks.
  */
-interface Channels {
+interface ClientChannels {
     /** Flow control value: the client may send any request. */
     int FLOW = 0;
 

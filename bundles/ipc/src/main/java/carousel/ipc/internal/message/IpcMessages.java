@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
  * Builds responses and events (ipc-wire 6). They use the native byte order, with the id at offset 0, the size at 8, the
  * error at 16 and the fields from 24.
  */
-public final class Messages {
+public final class IpcMessages {
     /** The size of the response header in bytes. */
     public static final int HEADER_BYTES = 24;
 
@@ -23,7 +23,7 @@ public final class Messages {
     private static final int SIZE = 8;
     private static final int ERROR = 16;
 
-    private Messages() {}
+    private IpcMessages() {}
 
     /** Creates a message with all fields set to zero. */
     public static ByteBuffer message(int id, int sizeBytes, int error) {
