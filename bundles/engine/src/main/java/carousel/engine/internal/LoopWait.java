@@ -49,7 +49,7 @@ final class LoopWait {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while starting the node", e);
         } catch (ExecutionException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
+            Throwable cause = Futures.cause(e);
             throw new IllegalStateException(String.valueOf(cause.getMessage()), cause);
         }
     }

@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
@@ -321,7 +320,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
                 && failure != null
                 && hasStatus(failure, CorosyncStatus.FAILED_OPERATION)
                 && !steps.isComplete()) {
-            LOG.error("The node cannot start: {}", unwrap(failure).getMessage());
+            LOG.error("The node cannot start: {}", Futures.cause(failure).getMessage());
             stop(() -> {});
             terminate(ExitStatus.SERVICE);
             return;
@@ -338,12 +337,8 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     private static boolean hasStatus(@Nullable Throwable failure, CorosyncStatus status) {
         return failure != null
-                && unwrap(failure) instanceof CorosyncException exception
+                && Futures.cause(failure) instanceof CorosyncException exception
                 && exception.status() == status;
-    }
-
-    private static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private void componentsReady() {

@@ -1,5 +1,6 @@
 package carousel.engine.internal;
 
+import carousel.text.log.Futures;
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.SystemConfiguration;
 import carousel.api.log.FlightRecorder;
@@ -107,10 +108,7 @@ public final class ProcessEnvironment {
         try {
             LOG.error("The flight data are in {}", recorder.dump(directory).get(FLIGHT_DATA_SECONDS, TimeUnit.SECONDS));
         } catch (ExecutionException e) {
-            LOG.error(
-                    "{}",
-                    String.valueOf(
-                            e.getCause() == null ? e.getMessage() : e.getCause().getMessage()));
+            LOG.error("{}", Futures.cause(e).getMessage());
         } catch (TimeoutException e) {
             LOG.error("The flight data were not written to {} within {} s", directory, FLIGHT_DATA_SECONDS);
         } catch (InterruptedException e) {

@@ -34,11 +34,10 @@ public final class LogChanges implements RunningConfiguration.Log {
         if (!applied.isDone()) {
             Futures.whenDone(applied, LOG, "Reporting the log change", (result, failure) -> {
                 if (failure != null) {
-                    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                     LOG.error(
                             "{}. The new logging settings are not applied, and the previous ones remain in"
                                     + " effect.",
-                            cause.getMessage());
+                            Futures.cause(failure).getMessage());
                 }
             });
             return;

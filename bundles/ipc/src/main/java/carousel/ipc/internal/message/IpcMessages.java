@@ -1,12 +1,12 @@
 package carousel.ipc.internal.message;
 
+import carousel.text.log.Futures;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 
 /**
  * Builds responses and events (ipc-wire 6). They use the native byte order, with the id at offset 0, the size at 8, the
@@ -83,8 +83,6 @@ public final class IpcMessages {
 
     /** Returns the status code for a failed call. */
     public static CorosyncStatus status(Throwable problem) {
-        Throwable cause =
-                problem instanceof CompletionException && problem.getCause() != null ? problem.getCause() : problem;
-        return cause instanceof CorosyncException error ? error.status() : CorosyncStatus.LIBRARY;
+        return Futures.cause(problem) instanceof CorosyncException error ? error.status() : CorosyncStatus.LIBRARY;
     }
 }

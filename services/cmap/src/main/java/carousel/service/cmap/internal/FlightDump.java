@@ -1,8 +1,8 @@
 package carousel.service.cmap.internal;
 
+import carousel.text.log.Futures;
 import carousel.api.log.FlightRecorder;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,8 +47,7 @@ final class FlightDump {
 
     private static <T> @Nullable Void logFailure(@Nullable T file, @Nullable Throwable failure) {
         if (failure != null) {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            LOG.error("{}", cause == null ? failure.getMessage() : cause.getMessage());
+            LOG.error("{}", Futures.cause(failure).getMessage());
         }
         return null;
     }

@@ -6,7 +6,6 @@ import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
 import carousel.text.log.Futures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -93,8 +92,7 @@ final class NodeAccess {
             if (failure == null) {
                 result.complete(value);
             } else {
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                result.completeExceptionally(cause == null ? failure : cause);
+                result.completeExceptionally(Futures.cause(failure));
             }
         });
     }
