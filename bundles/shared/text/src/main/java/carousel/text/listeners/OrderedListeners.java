@@ -1,7 +1,7 @@
 package carousel.text.listeners;
 
+import carousel.text.concurrent.SerialExecutor;
 import java.util.IdentityHashMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -23,29 +23,22 @@ public final class OrderedListeners<L> {
     /** The queue of calls for one listener. */
     private final class CallQueue {
         private final L listener;
+        private final Executor calls;
         private volatile boolean closed;
         /** Whether the call with the initial state has been queued. Guarded by the enclosing instance. */
         private boolean begun;
 
-        private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
-
         CallQueue(L listener) {
             this.listener = listener;
+            calls = new SerialExecutor(threads, failure -> log.error("A listener failed: {}", listener, failure));
         }
 
         void add(Consumer<? super L> call) {
-            last = last.thenRunAsync(() -> invoke(call), threads);
-        }
-
-        private void invoke(Consumer<? super L> call) {
-            if (closed) {
-                return;
-            }
-            try {
-                call.accept(listener);
-            } catch (RuntimeException | LinkageError e) {
-                log.error("A listener failed: {}", listener, e);
-            }
+            calls.execute(() -> {
+                if (!closed) {
+                    call.accept(listener);
+                }
+            });
         }
     }
 

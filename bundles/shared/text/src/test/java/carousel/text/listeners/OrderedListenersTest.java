@@ -22,6 +22,15 @@ class OrderedListenersTest {
         assertEquals(List.of("state", "change"), listener);
     }
 
+    @Test
+    void listenerKeepsReceivingEventsAfterAnError() {
+        listeners.add(listener, events -> {
+            throw new AssertionError("on purpose");
+        });
+        listeners.notifyEach(events -> events.add("change"));
+        assertEquals(List.of("change"), listener);
+    }
+
     /** Another thread delivers the initial state, so the listener can be removed before that. */
     @Test
     void listenerRemovedBeforeInitialStateGetsNothing() {

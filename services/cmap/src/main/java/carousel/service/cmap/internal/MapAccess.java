@@ -1,5 +1,6 @@
 package carousel.service.cmap.internal;
 
+import carousel.text.concurrent.SerialExecutor;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cmap.Cmap;
@@ -227,7 +228,11 @@ final class MapAccess implements Cmap {
                             pollScheduler)
                     .start();
         }
-        return store.track(key, kinds, new SerialExecutor(threads), listener);
+        return store.track(key, kinds, newListenerQueue(), listener);
+    }
+
+    private Executor newListenerQueue() {
+        return new SerialExecutor(threads, failure -> LOG.error("A cmap listener failed", failure));
     }
 
     private static NavigableMap<String, CmapValue> only(NavigableMap<String, CmapValue> entries, String key) {
@@ -245,7 +250,7 @@ final class MapAccess implements Cmap {
                     CorosyncStatus.NOT_SUPPORTED,
                     "Tracking statistics by prefix requires both the ADD and the DELETE event.");
         }
-        SerialExecutor serial = new SerialExecutor(threads);
+        Executor serial = newListenerQueue();
         CmapListener inOrder = event -> serial.execute(() -> listener.changed(event));
         CmapTrack announced = sources.subscribe(map, prefix, inOrder);
         CmapTrack polled = new SourcePoller(
@@ -262,7 +267,7 @@ final class MapAccess implements Cmap {
     }
 
     private CmapTrack trackStoredAndLive(String prefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
-        SerialExecutor serial = new SerialExecutor(threads);
+        Executor serial = newListenerQueue();
         CmapTrack stored = store.trackAll(prefix, kinds, serial, listener);
         if (!sources.mayHave(CmapMap.ICMAP, prefix)) {
             return stored;

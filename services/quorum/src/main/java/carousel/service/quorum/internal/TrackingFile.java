@@ -1,5 +1,6 @@
 package carousel.service.quorum.internal;
 
+import carousel.text.concurrent.SerialExecutor;
 import carousel.api.process.DaemonThreads;
 import carousel.text.file.AtomicFiles;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,15 +23,14 @@ final class TrackingFile {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
 
     private final Path file;
-    private final Executor threads;
-    private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+    private final Executor writes;
 
     TrackingFile(Path stateDirectory, Executor threads) {
         file = stateDirectory.resolve("ev_tracking");
-        this.threads = threads;
+        writes = new SerialExecutor(threads, failure -> LOG.warn("Writing {} failed", file, failure));
     }
 
-    /** Runs a write on its own thread. In the common pool, a stalled disk would delay the quorum listeners. */
+    /** Runs the writes on their own thread. In the common pool, a stalled disk would delay the quorum listeners. */
     static void runOnNewThread(Runnable write) {
         DaemonThreads.start("carousel-ev-tracking", write);
     }
@@ -56,7 +55,7 @@ final class TrackingFile {
 
     /** Queues a write without blocking. Writes run in order. */
     void store(long expectedVotes) {
-        last = last.thenRunAsync(() -> write(expectedVotes), threads);
+        writes.execute(() -> write(expectedVotes));
     }
 
     private void write(long expectedVotes) {
