@@ -1,6 +1,5 @@
 package carousel.engine.internal;
 
-import carousel.text.log.Futures;
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.SystemConfiguration;
 import carousel.api.log.FlightRecorder;
@@ -10,6 +9,7 @@ import carousel.api.os.LocalDatagrams;
 import carousel.api.os.ProcessControl;
 import carousel.engine.internal.process.RealTimeSetup;
 import carousel.engine.internal.process.SystemdNotifier;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;

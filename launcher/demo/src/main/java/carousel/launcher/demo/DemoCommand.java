@@ -123,7 +123,8 @@ public final class DemoCommand implements Callable<Integer> {
                     throw new IOException(watch.installFailure());
                 }
             }
-            List<DemoNodeState> reports = watches.stream().map(NodePoller::report).toList();
+            List<DemoNodeState> reports =
+                    watches.stream().map(NodePoller::report).toList();
             Comparison comparison = Comparison.of(reports);
             view.show(reports, comparison.confirmedBy(before));
             before = comparison;

@@ -8,8 +8,8 @@ import carousel.api.cfg.ShutdownListener;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession;
-import carousel.ipc.internal.message.IpcMessages;
 import carousel.ipc.internal.message.ClientReplies;
+import carousel.ipc.internal.message.IpcMessages;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +61,9 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
                         nodeId, CfgResponses::localNode, status -> CfgResponses.error(CfgResponses.LOCAL_NODE, status));
             case CfgRequests.RELOAD ->
                 replies.when(
-                        cfg.reload(), CfgIpcSession::reloaded, status -> IpcMessages.error(CfgResponses.RELOADED, status));
+                        cfg.reload(),
+                        CfgIpcSession::reloaded,
+                        status -> IpcMessages.error(CfgResponses.RELOADED, status));
             case CfgRequests.REOPEN_LOGS -> replies.status(CfgResponses.LOGS_REOPENED, cfg.reopenLogFiles());
             case CfgRequests.NODE_STATUS -> nodeStatus(request);
             case CfgRequests.TRACK -> track();

@@ -11,8 +11,8 @@ import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession;
-import carousel.ipc.internal.message.IpcMessages;
 import carousel.ipc.internal.message.ClientReplies;
+import carousel.ipc.internal.message.IpcMessages;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -141,7 +141,9 @@ final class CmapIpcSession implements IpcSession {
 
     private Progress status(int responseId, CompletableFuture<Void> done) {
         return replies.when(
-                done, unused -> IpcMessages.ok(responseId), status -> IpcMessages.error(responseId, forExistingKey(status)));
+                done,
+                unused -> IpcMessages.ok(responseId),
+                status -> IpcMessages.error(responseId, forExistingKey(status)));
     }
 
     private Progress adjust(ByteBuffer request) {

@@ -1,8 +1,8 @@
 package carousel.ipc.internal.message;
 
-import carousel.text.log.Futures;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

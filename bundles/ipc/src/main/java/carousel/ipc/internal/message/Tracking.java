@@ -46,7 +46,8 @@ public final class Tracking {
         boolean current = (flags & (CURRENT | CHANGES)) != 0;
         boolean changes = (flags & (CHANGES | CHANGES_ONLY)) != 0;
         boolean isDuplicate = changes && subscription != null;
-        ByteBuffer response = isDuplicate ? IpcMessages.error(responseId, CorosyncStatus.EXIST) : IpcMessages.ok(responseId);
+        ByteBuffer response =
+                isDuplicate ? IpcMessages.error(responseId, CorosyncStatus.EXIST) : IpcMessages.ok(responseId);
         if (!current && (isDuplicate || !changes)) {
             client.respond(response);
             return Progress.DONE;

@@ -7,8 +7,8 @@ import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
-import carousel.ipc.internal.message.IpcMessages;
 import carousel.ipc.internal.message.ClientReplies;
+import carousel.ipc.internal.message.IpcMessages;
 import carousel.ipc.internal.message.Tracking;
 import java.nio.ByteBuffer;
 

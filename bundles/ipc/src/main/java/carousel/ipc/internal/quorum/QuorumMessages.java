@@ -83,7 +83,8 @@ final class QuorumMessages {
         List<Integer> members = change.members();
         List<Integer> joined = change.joined();
         List<Integer> left = change.left();
-        ByteBuffer event = IpcMessages.message(NODES, 64 + (members.size() + joined.size() + left.size()) * Integer.BYTES)
+        ByteBuffer event = IpcMessages.message(
+                        NODES, 64 + (members.size() + joined.size() + left.size()) * Integer.BYTES)
                 .putInt(24, change.ring().representative())
                 .putLong(32, change.ring().sequence())
                 .putInt(40, members.size())

@@ -1,6 +1,5 @@
 package carousel.service.cmap.internal;
 
-import carousel.text.concurrent.SerialExecutor;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cmap.Cmap;
@@ -11,6 +10,7 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ConfigurationException;
+import carousel.text.concurrent.SerialExecutor;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;

@@ -36,7 +36,12 @@ final class NodeSources {
                         NodeStatistics::clearRing),
                 // These are gauges, so there is nothing to clear.
                 statistics(node, PG, "", control -> ring(control, PG, RingCounter.Group.PG), counters -> {}),
-                statistics(node, KNET, "knet", control -> LinkStatisticsKeys.of(control.status()), NodeStatistics::clearLinks),
+                statistics(
+                        node,
+                        KNET,
+                        "knet",
+                        control -> LinkStatisticsKeys.of(control.status()),
+                        NodeStatistics::clearLinks),
                 statistics(node, SCHEDULING, "schedmiss", NodeSources::scheduling, NodeStatistics::clearMisses),
                 new NodeSource(node, CmapMap.ICMAP, SERVICES, "", NodeSources::services, control -> {}));
     }

@@ -1,7 +1,7 @@
 package carousel.service.quorum.internal;
 
-import carousel.text.concurrent.SerialExecutor;
 import carousel.api.process.DaemonThreads;
+import carousel.text.concurrent.SerialExecutor;
 import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -266,14 +266,16 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
         return UnsentMessages.sendNow(running.ring, ownInfo(running.count, 0))
                 && UnsentMessages.sendNow(running.ring, deviceInfo(running.count))
                 && (running.device.name().isEmpty()
-                        || UnsentMessages.sendNow(running.ring, VoteMessages.deviceRegistration(true, running.device.name())))
+                        || UnsentMessages.sendNow(
+                                running.ring, VoteMessages.deviceRegistration(true, running.device.name())))
                 && sendExtraInformation(running);
     }
 
     private static boolean sendExtraInformation(Session running) {
         Voter own = running.count.own();
         return !own.has(VoterFlags.EXTRA_INFORMATION)
-                || UnsentMessages.sendNow(running.ring, VoteMessages.extraInformation(own.nodeId, own.extraInformation()));
+                || UnsentMessages.sendNow(
+                        running.ring, VoteMessages.extraInformation(own.nodeId, own.extraInformation()));
     }
 
     private static ByteBuffer ownInfo(VoteCount count, int moreFlags) {
