@@ -39,7 +39,7 @@ public class ValueReader<X extends Exception> {
 
     /** Throws or records the error for an invalid value. */
     public interface Rejection<X extends Exception> {
-        /** @param expected describes the valid values, such as "a number from 1 to 9" */
+        /** Handles an invalid value. {@code expected} describes the valid ones, such as "a number from 1 to 9". */
         void reject(String key, String value, String expected) throws X;
     }
 
