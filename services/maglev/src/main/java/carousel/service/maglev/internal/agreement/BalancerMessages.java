@@ -1,12 +1,9 @@
 package carousel.service.maglev.internal.agreement;
 
 import carousel.service.maglev.internal.config.MapKeys;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -78,76 +75,65 @@ public final class BalancerMessages {
     public record Settle(int view) implements Message {}
 
     public static ByteBuffer encode(Message message) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream output = new DataOutputStream(bytes)) {
-            output.writeByte(VERSION);
-            write(output, message);
-        } catch (IOException e) {
-            throw new UncheckedIOException("Writing to a byte array failed.", e);
-        }
-        return ByteBuffer.wrap(bytes.toByteArray());
+        Encoder output = new Encoder().putByte(VERSION);
+        write(output, message);
+        return output.toBuffer();
     }
 
-    private static void write(DataOutputStream output, Message message) throws IOException {
+    private static void write(Encoder output, Message message) {
         if (message instanceof State state) {
-            output.writeByte(STATE);
-            output.writeInt(state.view());
-            output.writeLong(state.epoch());
-            output.writeLong(state.version());
-            output.writeLong(state.ageMillis());
-            output.writeInt(state.keys().size());
+            output.putByte(STATE);
+            output.putInt(state.view());
+            output.putLong(state.epoch());
+            output.putLong(state.version());
+            output.putLong(state.ageMillis());
+            output.putInt(state.keys().size());
             for (Map.Entry<String, String> entry : state.keys().entrySet()) {
-                write(output, entry.getKey());
-                write(output, entry.getValue());
+                output.putString(entry.getKey());
+                output.putString(entry.getValue());
             }
             write(output, state.steps());
             write(output, state.results());
         } else if (message instanceof Change change) {
-            output.writeByte(CHANGE);
-            output.writeInt(change.view());
-            output.writeInt(change.keys().size());
+            output.putByte(CHANGE);
+            output.putInt(change.view());
+            output.putInt(change.keys().size());
             for (Map.Entry<String, Optional<String>> entry : change.keys().entrySet()) {
-                write(output, entry.getKey());
-                output.writeBoolean(entry.getValue().isPresent());
+                output.putString(entry.getKey());
+                output.putBoolean(entry.getValue().isPresent());
                 if (entry.getValue().isPresent()) {
-                    write(output, entry.getValue().get());
+                    output.putString(entry.getValue().get());
                 }
             }
         } else if (message instanceof Health health) {
-            output.writeByte(HEALTH);
+            output.putByte(HEALTH);
             write(output, health.results());
         } else if (message instanceof Settle settle) {
-            output.writeByte(SETTLE);
-            output.writeInt(settle.view());
+            output.putByte(SETTLE);
+            output.putInt(settle.view());
         } else if (message instanceof OwnerCandidacy candidacy) {
-            output.writeByte(CANDIDACY);
+            output.putByte(CANDIDACY);
             CandidacyFormat.write(output, candidacy);
         } else {
-            output.writeByte(STEPS);
+            output.putByte(STEPS);
             write(output, ((Steps) message).steps());
         }
     }
 
-    static void write(DataOutputStream output, String text) throws IOException {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        output.writeInt(bytes.length);
-        output.write(bytes);
-    }
-
-    private static void write(DataOutputStream output, SortedMap<String, Integer> steps) throws IOException {
-        output.writeInt(steps.size());
+    private static void write(Encoder output, SortedMap<String, Integer> steps) {
+        output.putInt(steps.size());
         for (Map.Entry<String, Integer> entry : steps.entrySet()) {
-            write(output, entry.getKey());
-            output.writeInt(entry.getValue());
+            output.putString(entry.getKey());
+            output.putInt(entry.getValue());
         }
     }
 
-    private static void write(DataOutputStream output, HealthResults results) throws IOException {
-        output.writeInt(results.dead().size());
+    private static void write(Encoder output, HealthResults results) {
+        output.putInt(results.dead().size());
         for (String name : new TreeSet<>(results.dead())) {
-            write(output, name);
+            output.putString(name);
         }
-        output.writeBoolean(results.isComplete());
+        output.putBoolean(results.isComplete());
     }
 
     /** Returns whether a message is a {@link OwnerCandidacy}, without decoding it. */
@@ -157,46 +143,45 @@ public final class BalancerMessages {
 
     /** Decodes a message, or returns nothing if it is malformed. Drops keys that nodes must not share. */
     public static Optional<Message> decode(ByteBuffer message) {
-        byte[] bytes = new byte[message.remaining()];
-        message.get(message.position(), bytes);
-        try (DataInputStream input = new DataInputStream(new ByteArrayInputStream(bytes))) {
-            if (input.readByte() != VERSION) {
+        Decoder input = new Decoder(message);
+        try {
+            if (input.getByte() != VERSION) {
                 return Optional.empty();
             }
-            Message decoded = switch (input.readByte()) {
+            Message decoded = switch (input.getByte()) {
                 case STATE ->
                     new State(
-                            input.readInt(),
-                            input.readLong(),
-                            input.readLong(),
-                            input.readLong(),
+                            input.getInt(),
+                            input.getLong(),
+                            input.getLong(),
+                            input.getLong(),
                             strings(input),
                             steps(input),
                             results(input));
-                case CHANGE -> new Change(input.readInt(), changes(input));
+                case CHANGE -> new Change(input.getInt(), changes(input));
                 case HEALTH -> new Health(results(input));
                 case STEPS -> new Steps(steps(input));
-                case SETTLE -> new Settle(input.readInt());
+                case SETTLE -> new Settle(input.getInt());
                 case CANDIDACY -> CandidacyFormat.read(input);
-                default -> throw new IOException("unknown message kind");
+                default -> throw new IllegalArgumentException("unknown message kind");
             };
-            return input.available() == 0 ? Optional.of(decoded) : Optional.empty();
-        } catch (IOException e) {
+            return input.hasRemaining() ? Optional.empty() : Optional.of(decoded);
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    static String text(DataInputStream input) throws IOException {
-        int length = input.readInt();
-        if (length < 0 || length > Math.min(input.available(), MAX_TEXT_BYTES)) {
-            throw new IOException("invalid string length of " + length + " bytes");
+    static String text(Decoder input) {
+        int length = input.getInt();
+        if (length > MAX_TEXT_BYTES) {
+            throw new IllegalArgumentException("invalid string length of " + length + " bytes");
         }
-        return new String(input.readNBytes(length), StandardCharsets.UTF_8);
+        return new String(input.getRaw(length), StandardCharsets.UTF_8);
     }
 
-    private static SortedMap<String, String> strings(DataInputStream input) throws IOException {
+    private static SortedMap<String, String> strings(Decoder input) {
         SortedMap<String, String> strings = new TreeMap<>();
-        for (int left = input.readInt(); left > 0; left--) {
+        for (int left = input.getInt(); left > 0; left--) {
             String key = text(input);
             String value = text(input);
             if (MapKeys.isShareable(key, value)) {
@@ -207,24 +192,24 @@ public final class BalancerMessages {
     }
 
     /** Reads slow start steps, by {@code POOL/BACKEND}. */
-    private static SortedMap<String, Integer> steps(DataInputStream input) throws IOException {
+    private static SortedMap<String, Integer> steps(Decoder input) {
         SortedMap<String, Integer> steps = new TreeMap<>();
-        for (int left = input.readInt(); left > 0; left--) {
+        for (int left = input.getInt(); left > 0; left--) {
             String backend = text(input);
-            int step = input.readInt();
+            int step = input.getInt();
             if (backend.indexOf('/') < 0 || step < 1 || step > StateAgreement.STEPS) {
-                throw new IOException("step " + step + " of " + backend);
+                throw new IllegalArgumentException("step " + step + " of " + backend);
             }
             steps.put(backend, step);
         }
         return steps;
     }
 
-    private static SortedMap<String, Optional<String>> changes(DataInputStream input) throws IOException {
+    private static SortedMap<String, Optional<String>> changes(Decoder input) {
         SortedMap<String, Optional<String>> changes = new TreeMap<>();
-        for (int left = input.readInt(); left > 0; left--) {
+        for (int left = input.getInt(); left > 0; left--) {
             String key = text(input);
-            Optional<String> value = input.readBoolean() ? Optional.of(text(input)) : Optional.empty();
+            Optional<String> value = input.getBoolean() ? Optional.of(text(input)) : Optional.empty();
             if (MapKeys.isShareable(key, value.orElse(""))) {
                 changes.put(key, value);
             }
@@ -232,11 +217,11 @@ public final class BalancerMessages {
         return changes;
     }
 
-    private static HealthResults results(DataInputStream input) throws IOException {
+    private static HealthResults results(Decoder input) {
         Set<String> dead = new TreeSet<>();
-        for (int left = input.readInt(); left > 0; left--) {
+        for (int left = input.getInt(); left > 0; left--) {
             dead.add(text(input));
         }
-        return new HealthResults(dead, input.readBoolean());
+        return new HealthResults(dead, input.getBoolean());
     }
 }

@@ -3,10 +3,10 @@ package carousel.service.maglev.internal.agreement;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -26,19 +26,19 @@ import java.util.TreeMap;
 final class CandidacyFormat {
     private CandidacyFormat() {}
 
-    static void write(DataOutputStream output, OwnerCandidacy candidacy) throws IOException {
-        output.writeInt(candidacy.view());
-        output.writeBoolean(candidacy.endsExchange());
-        output.writeInt(candidacy.bids().size());
+    static void write(Encoder output, OwnerCandidacy candidacy) {
+        output.putInt(candidacy.view());
+        output.putBoolean(candidacy.endsExchange());
+        output.putInt(candidacy.bids().size());
         for (Map.Entry<String, Bid> entry : candidacy.bids().entrySet()) {
             Bid bid = entry.getValue();
-            BalancerMessages.write(output, entry.getKey());
-            output.writeByte(bid.priority());
-            output.writeInt(bid.usable());
-            output.writeInt(bid.total());
-            output.writeBoolean(bid.isPending());
-            output.writeBoolean(bid.mayPreempt());
-            output.writeByte(
+            output.putString(entry.getKey());
+            output.putByte(bid.priority());
+            output.putInt(bid.usable());
+            output.putInt(bid.total());
+            output.putBoolean(bid.isPending());
+            output.putBoolean(bid.mayPreempt());
+            output.putByte(
                     switch (bid.tenure()) {
                         case VACANT -> 0;
                         case OTHER_NODE -> 1;
@@ -46,58 +46,60 @@ final class CandidacyFormat {
                     });
         }
         Presence presence = candidacy.presence();
-        output.writeInt(presence.macAddresses().size());
+        output.putInt(presence.macAddresses().size());
         for (long mac : presence.macAddresses()) {
-            output.writeLong(mac);
+            output.putLong(mac);
         }
-        output.writeInt(presence.nextHops().size());
+        output.putInt(presence.nextHops().size());
         for (Map.Entry<InetAddress, InetAddress> hop : presence.nextHops().entrySet()) {
             write(output, hop.getKey());
             write(output, hop.getValue());
         }
     }
 
-    private static void write(DataOutputStream output, InetAddress address) throws IOException {
-        output.writeByte(address.getAddress().length);
-        output.write(address.getAddress());
+    private static void write(Encoder output, InetAddress address) {
+        output.putByte(address.getAddress().length);
+        output.putRaw(address.getAddress());
     }
 
-    static OwnerCandidacy read(DataInputStream input) throws IOException {
-        int view = input.readInt();
-        boolean endsExchange = input.readBoolean();
+    static OwnerCandidacy read(Decoder input) {
+        int view = input.getInt();
+        boolean endsExchange = input.getBoolean();
         SortedMap<String, Bid> bids = new TreeMap<>();
-        for (int left = input.readInt(); left > 0; left--) {
+        for (int left = input.getInt(); left > 0; left--) {
             bids.put(BalancerMessages.text(input), bid(input));
         }
         Set<Long> macAddresses = new HashSet<>();
-        for (int left = input.readInt(); left > 0; left--) {
-            macAddresses.add(input.readLong());
+        for (int left = input.getInt(); left > 0; left--) {
+            macAddresses.add(input.getLong());
         }
         Map<InetAddress, InetAddress> nextHops = new HashMap<>();
-        for (int left = input.readInt(); left > 0; left--) {
+        for (int left = input.getInt(); left > 0; left--) {
             nextHops.put(address(input), address(input));
         }
         return new OwnerCandidacy(view, endsExchange, bids, new Presence(macAddresses, nextHops));
     }
 
-    private static Bid bid(DataInputStream input) throws IOException {
+    private static Bid bid(Decoder input) {
         return new Bid(
-                input.readUnsignedByte(),
-                input.readInt(),
-                input.readInt(),
-                input.readBoolean(),
-                input.readBoolean(),
-                switch (input.readByte()) {
+                input.getUnsignedByte(),
+                input.getInt(),
+                input.getInt(),
+                input.getBoolean(),
+                input.getBoolean(),
+                switch (input.getByte()) {
                     case 0 -> Tenure.VACANT;
                     case 1 -> Tenure.OTHER_NODE;
                     case 2 -> Tenure.THIS_NODE;
-                    default -> throw new IOException("unknown tenure");
+                    default -> throw new IllegalArgumentException("unknown tenure");
                 });
     }
 
-    private static InetAddress address(DataInputStream input) throws IOException {
-        byte[] bytes = new byte[input.readUnsignedByte()];
-        input.readFully(bytes);
-        return InetAddress.getByAddress(bytes);
+    private static InetAddress address(Decoder input) {
+        try {
+            return InetAddress.getByAddress(input.getRaw(input.getUnsignedByte()));
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException("invalid address length", e);
+        }
     }
 }
