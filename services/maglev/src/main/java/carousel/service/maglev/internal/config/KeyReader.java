@@ -2,21 +2,23 @@ package carousel.service.maglev.internal.config;
 
 import carousel.api.cmap.Icmap;
 import carousel.service.maglev.internal.packet.ip.NumericAddress;
+import carousel.text.Printable;
+import carousel.text.value.ValueReader;
 import java.net.InetAddress;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Reads typed values from keys, and records which keys were read so that unknown keys can be rejected. */
-final class KeyReader {
+/**
+ * Reads typed values from the replicated keys, and rejects unknown keys. Booleans must be {@code yes} or {@code no}, as
+ * in release 0.3.0; {@link MapKeys#replicated} converts the other spellings.
+ */
+final class KeyReader extends ValueReader<InvalidConfigurationException> {
     private static final String PREFIX = "maglev.";
-    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
     /**
      * Matches valid cmap key names (services reference 5.1). Names must be checked, because keys can come from other
@@ -33,48 +35,15 @@ final class KeyReader {
     private static final Pattern NODE_ID = Pattern.compile("[0-9]{1,10}");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final Pattern INTERFACE = Pattern.compile("[^\\p{Cntrl}/]{1,15}");
-    private static final Pattern SEPARATOR = Pattern.compile("[ ,]+");
 
     private final SortedMap<String, String> values;
-    private final Set<String> read = new HashSet<>();
 
     /** Reads keys that are given without the prefix {@code maglev.}. */
     KeyReader(SortedMap<String, String> values) {
+        super(values, Source.REPLICATED, (key, value, expected) -> {
+            throw invalid(key, value, expected);
+        });
         this.values = values;
-    }
-
-    String text(String key, String defaultValue) {
-        read.add(key);
-        return values.getOrDefault(key, defaultValue);
-    }
-
-    int number(String key, int defaultValue, int min, int max) throws InvalidConfigurationException {
-        String text = text(key, Integer.toString(defaultValue));
-        if (NUMBER.matcher(text).matches()) {
-            int number = Integer.parseInt(text);
-            if (number >= min && number <= max) {
-                return number;
-            }
-        }
-        throw invalid(key, text, "a number from " + min + " to " + max);
-    }
-
-    String text(String key, String defaultValue, Pattern pattern, String expected)
-            throws InvalidConfigurationException {
-        String text = text(key, defaultValue);
-        if (!pattern.matcher(text).matches()) {
-            throw invalid(key, text, expected);
-        }
-        return text;
-    }
-
-    /** Returns the items of a value, which spaces or commas separate. */
-    List<String> list(String key, String defaultValue) {
-        return split(text(key, defaultValue));
-    }
-
-    static List<String> split(String text) {
-        return SEPARATOR.splitAsStream(text).filter(item -> !item.isEmpty()).toList();
     }
 
     List<String> interfaces(String key) throws InvalidConfigurationException {
@@ -85,32 +54,6 @@ final class KeyReader {
             }
         }
         return names;
-    }
-
-    /** Returns a boolean in its replicated form. {@link MapKeys#replicated} converts the other spellings to it. */
-    boolean flag(String key, boolean defaultValue) throws InvalidConfigurationException {
-        String text = text(key, defaultValue ? "yes" : "no");
-        if (text.equals("yes") || text.equals("no")) {
-            return text.equals("yes");
-        }
-        throw invalid(key, text, "yes or no");
-    }
-
-    /** Returns the enum constant whose lower-case name is the value. */
-    <E extends Enum<E>> E choice(String key, E defaultValue, Class<E> kind) throws InvalidConfigurationException {
-        String text = text(key, name(defaultValue));
-        StringBuilder expected = new StringBuilder();
-        for (E constant : kind.getEnumConstants()) {
-            if (name(constant).equals(text)) {
-                return constant;
-            }
-            expected.append(expected.isEmpty() ? "" : ", ").append(name(constant));
-        }
-        throw invalid(key, text, "one of " + expected);
-    }
-
-    private static String name(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Returns an IP address. Host names are rejected, because nodes could resolve them differently. */
@@ -171,17 +114,9 @@ final class KeyReader {
         return KEY.matcher(key).matches();
     }
 
-    /** Returns the keys that the parser has asked for, whether or not they are set. */
-    Set<String> keysRead() {
-        return Set.copyOf(read);
-    }
-
-    boolean has(String key) {
-        return values.containsKey(key);
-    }
-
     /** Rejects any key that the parser has not read, because it is probably mistyped. */
     void checkAllRead() throws InvalidConfigurationException {
+        Set<String> read = keysRead();
         for (String key : values.keySet()) {
             if (!read.contains(key) || !isWellFormed(key)) {
                 throw new InvalidConfigurationException("The key " + PREFIX + printable(key)
@@ -191,13 +126,10 @@ final class KeyReader {
     }
 
     static InvalidConfigurationException invalid(String key, String value, String expected) {
-        return new InvalidConfigurationException(
-                PREFIX + printable(key) + " is \"" + printable(value) + "\", expected " + expected + ".");
+        return new InvalidConfigurationException(message(PREFIX + printable(key), printable(value), expected) + ".");
     }
 
-    /** Returns the string as one short line without terminal control characters. */
     private static String printable(String text) {
-        String line = text.replaceAll("\\p{Cntrl}", "?");
-        return line.length() > MAX_SHOWN_LENGTH ? line.substring(0, MAX_SHOWN_LENGTH) + "..." : line;
+        return Printable.masked(text, MAX_SHOWN_LENGTH);
     }
 }

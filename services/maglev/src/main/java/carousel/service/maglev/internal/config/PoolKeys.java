@@ -10,6 +10,7 @@ import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
 import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.health.Check;
 import carousel.service.maglev.internal.table.MaglevTable;
+import carousel.text.value.ValueReader;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -162,7 +163,7 @@ public final class PoolKeys {
 
     /** Returns the names of the backends in the value of a pool's key {@code backends}. */
     public static List<String> listedNames(String list) {
-        return KeyReader.split(list).stream().map(PoolKeys::canonical).toList();
+        return ValueReader.split(list, ValueReader.Source.REPLICATED).stream().map(PoolKeys::canonical).toList();
     }
 
     /** Returns the usual notation of an address, or any other string unchanged. */
