@@ -1,7 +1,6 @@
 package carousel.service.maglev.internal.host;
 
-import carousel.api.process.ChildProcesses;
-import java.io.File;
+import carousel.text.process.Program;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,16 +18,11 @@ public final class Programs {
      */
     public static String run(List<String> command, Map<String, String> environment, Duration timeout) {
         try {
-            ProcessBuilder builder = ChildProcesses.builder(command)
-                    .redirectInput(new File("/dev/null"))
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD);
-            builder.environment().putAll(environment);
-            Process process = builder.start();
-            if (!ChildProcesses.waitOrKill(process, timeout.toMillis())) {
+            Program.Result result = Program.of(command).environment(environment).discardOutput().run(timeout);
+            if (result.timedOut()) {
                 return "did not exit within " + timeout.toMillis() + " ms and was killed";
             }
-            return process.exitValue() == 0 ? "" : "exited with status " + process.exitValue();
+            return result.succeeded() ? "" : "exited with status " + result.status();
         } catch (IOException e) {
             return "could not be started: " + e.getMessage();
         } catch (InterruptedException e) {
