@@ -1,6 +1,5 @@
 package carousel.service.maglev.internal.control;
 
-import carousel.api.CorosyncException;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
@@ -14,24 +13,25 @@ import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.agreement.AgreedState;
-import carousel.service.maglev.internal.agreement.StateAgreement;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy;
 import carousel.service.maglev.internal.agreement.HealthResults;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy;
 import carousel.service.maglev.internal.agreement.PendingChanges;
 import carousel.service.maglev.internal.agreement.SlowStart;
 import carousel.service.maglev.internal.agreement.SlowStartTimers;
-import carousel.service.maglev.internal.config.MaglevSettings;
-import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
+import carousel.service.maglev.internal.agreement.StateAgreement;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.EarlierRelease;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
+import carousel.service.maglev.internal.config.MaglevSettings;
+import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.floating.Elector;
 import carousel.service.maglev.internal.floating.FloatingHost;
 import carousel.service.maglev.internal.health.BackendProber;
 import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.StartupGate;
+import carousel.text.group.RejoiningSession;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
@@ -92,17 +92,14 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private final LoopTimer stateTimeout;
     private final LoopTimer stateForObservers;
     private final CmapTrack track;
+    private final RejoiningSession session;
     private @Nullable StateAgreement agreement;
-    private @Nullable CpgSession session;
     private SortedMap<String, String> written = new TreeMap<>();
     private String problem = "";
     private int pollCount;
 
     /** Whether a member of the group runs release 0.2.0. */
     private boolean hasOldNodes;
-
-    /** Used to ignore the group events that are still delivered between {@link #stop} and this node's leave. */
-    private boolean isStopped;
 
     /**
      * Creates a balancer, and joins the group if the map has keys.
@@ -136,6 +133,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         pollTimer = loop.newTimer(this::poll);
         stateTimeout = loop.newTimer(this::settle);
         stateForObservers = loop.newTimer(this::sendStateToObservers);
+        session = new RejoiningSession(this, RejoiningSession.Scheduler.on(loop), LOG);
         track = map.trackAll(
                 MapKeys.PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> proposal.start(BATCH_DELAY_NANOS));
         if (!keys.read().isEmpty()) {
@@ -143,17 +141,11 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         }
     }
 
-    /** Joins or rejoins the group. A rejoin keeps the agreed state and the health check results. */
+    /** Joins the group for the first time. A rejoin keeps the agreed state and the health check results. */
     private void join() {
-        if (agreement == null) {
-            agreement = createAgreement();
-        }
-        try {
-            session = cpg.join(JoinRequest.of(GROUP).onLoop(loop), this);
-            pollTimer.start(POLL_INTERVAL_NANOS);
-        } catch (CorosyncException e) {
-            LOG.debug("Cannot join the balancer group, because the CPG service is stopping", e);
-        }
+        agreement = createAgreement();
+        session.join(listener -> cpg.join(JoinRequest.of(GROUP).onLoop(loop), listener));
+        pollTimer.start(POLL_INTERVAL_NANOS);
     }
 
     private StateAgreement createAgreement() {
@@ -174,14 +166,12 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     }
 
     private void send(ByteBuffer message) {
-        if (session != null) {
-            Futures.logFailureAtDebug(session.multicast(message), LOG, "Sending a message to the other balancers");
-        }
+        Futures.logFailureAtDebug(session.multicast(message), LOG, "Sending a message to the other balancers");
     }
 
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
-        if (agreement == null || isStopped) {
+        if (agreement == null) {
             return;
         }
         if (!BalancerMessages.isCandidacy(message)) {
@@ -194,7 +184,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     @Override
     public void groupChanged(InternalGroupChange change) {
         StateAgreement current = agreement;
-        if (current == null || isStopped) {
+        if (current == null) {
             return;
         }
         hasOldNodes = change.hasOldNodes();
@@ -216,21 +206,20 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
 
     /** Sends the balancers' state to the clients that observe the group, so that they can discover the balancers. */
     private void sendStateToObservers() {
-        if (agreement != null && session != null) {
+        CpgSession current = session.current();
+        if (agreement != null && current != null) {
             Futures.logFailureAtDebug(
-                    session.multicastToObservers(agreement.publicState()), LOG, "Sending the state to observers");
+                    current.multicastToObservers(agreement.publicState()), LOG, "Sending the state to observers");
         }
     }
 
     @Override
     public void sessionEnded(String reason) {
         StateAgreement current = agreement;
-        if (current != null && !isStopped) {
+        if (current != null) {
             LOG.warn("This node lost its membership in the balancer group and will rejoin: {}", reason);
             current.left();
             elector.membershipChanged(List.of(), false);
-            session = null;
-            proposal.start(POLL_INTERVAL_NANOS);
         }
     }
 
@@ -244,7 +233,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private void propose() {
         StateAgreement current = agreement;
         SortedMap<String, String> desired = keys.read();
-        if (current == null || session == null) {
+        if (current == null) {
             if (!desired.isEmpty()) {
                 join();
             }
@@ -405,7 +394,6 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     }
 
     void stop() {
-        isStopped = true;
         track.close();
         proposal.cancel();
         pollTimer.cancel();
@@ -416,8 +404,6 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         slowStartTimers.stop();
         startupGate.stop();
         pendingChanges.stop();
-        if (session != null) {
-            session.close();
-        }
+        session.close();
     }
 }
