@@ -4,13 +4,14 @@ import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Verdict;
 import carousel.service.maglev.internal.control.BackendChange;
-import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.control.MaglevService;
 import carousel.service.maglev.internal.control.MaglevService.Report;
+import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.NodeCondition;
 import carousel.text.Json;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -88,7 +89,7 @@ public final class MaglevCommand {
         try {
             return service.change(change).get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException rejection) {
+            if (Futures.cause(e) instanceof RuntimeException rejection) {
                 throw rejection;
             }
             throw e;

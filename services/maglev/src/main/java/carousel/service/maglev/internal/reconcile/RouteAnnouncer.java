@@ -1,8 +1,9 @@
 package carousel.service.maglev.internal.reconcile;
 
 import carousel.api.config.AddressText;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.host.Programs;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
+import carousel.text.log.Futures;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Comparator;
@@ -11,14 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -128,8 +128,10 @@ public final class RouteAnnouncer implements ReconcileStep {
             return false;
         }
         try {
-            return withdrawAll().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
+            Optional<Boolean> wasAnnounced = Futures.tryAwait(withdrawAll(), timeout);
+            if (wasAnnounced.isPresent()) {
+                return wasAnnounced.get();
+            }
             LOG.error(
                     "maglev.hook did not withdraw the routes within {} s, so routers may still send packets to this node.",
                     timeout.toSeconds());
