@@ -53,7 +53,6 @@ final class LibC {
 
     static native String strerror(int errno);
 
-    /** Creates the exception for an errno. */
     static SystemCallException failure(int errno) {
         return new SystemCallException(strerror(errno), errno);
     }

@@ -23,7 +23,6 @@ public record Check(
         int rise,
         int fall) {
 
-    /** The kinds of checks. */
     public enum Type {
         TCP(Protocol.TCP),
         HTTP(Protocol.TCP),

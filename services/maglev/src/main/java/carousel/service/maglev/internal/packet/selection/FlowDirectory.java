@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * this plane's own table holds only those that the other cannot take. Not thread-safe.
  */
 final class FlowDirectory {
-    /** The result of a lookup. */
     enum Lookup {
         MISSING,
         EXPIRED,
