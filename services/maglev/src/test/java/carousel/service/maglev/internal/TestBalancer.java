@@ -4,11 +4,11 @@ import carousel.api.cmap.CmapValue;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
 import carousel.itest.doubles.KeyOnlyConfiguration;
-import carousel.service.maglev.internal.control.FakeGroupNetwork;
-import carousel.service.maglev.internal.reconcile.Installer;
+import carousel.itest.doubles.SimulatedGroup;
 import carousel.service.maglev.internal.control.MaglevService;
-import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
 import carousel.service.maglev.internal.plane.MemoryPlane;
+import carousel.service.maglev.internal.reconcile.Installer;
+import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -31,7 +31,9 @@ final class TestBalancer implements AutoCloseable {
         installer.add(plane, 0, 1);
         service.attach(node);
         service.bindMap(map);
-        service.bindCpg(new FakeGroupNetwork(node.loop).at(1));
+        SimulatedGroup group = new SimulatedGroup(1, 1);
+        group.runOn(node.loop::execute);
+        service.bindCpg(group.cpg(1));
     }
 
     /** One address and three backends, with the hash key of the reference's examples. */

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maglev.Backend;
 import carousel.service.maglev.internal.agreement.AgreedState;
-import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.EarlierRelease;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +82,7 @@ class BackendChangeTest {
 
     @Test
     void drainsListedBackendWithKeysThatRelease02Accepts() {
-        cluster.network.hasOldNodes = true;
+        cluster.network.markAsOldRelease(3);
         start();
         run(BackendChange.drain("10.77.0.12"));
         assertEquals(Backend.State.DRAINING, cluster.node(1).backend("10.77.0.12"));

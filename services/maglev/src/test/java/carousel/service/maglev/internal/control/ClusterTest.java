@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maglev.Backend;
 import carousel.itest.doubles.ManualLoop;
+import carousel.itest.doubles.SimulatedGroup;
 import carousel.service.maglev.internal.control.TestCluster.Node;
 import carousel.service.maglev.internal.packet.Packets;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ClusterTest {
     private final TestCluster cluster = new TestCluster();
     private final ManualLoop loop = cluster.loop;
-    private final FakeGroupNetwork network = cluster.network;
+    private final SimulatedGroup network = cluster.network;
     private final Map<Integer, Node> nodes = cluster.nodes;
 
     private Node node(int id) {
@@ -113,7 +114,7 @@ class ClusterTest {
         assertNull(node(3).plane
                 .accept(Packets.tcp("10.9.1.5", 1, "192.0.2.10", 80, 2))
                 .dropped());
-        network.partition(Set.of());
+        network.heal();
         cluster.isQuorate = true;
         loop.advanceMillis(2000);
         cluster.assertAllEqual();

@@ -5,16 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.GroupListener;
+import carousel.api.cpg.JoinRequest;
 import carousel.api.maglev.Backend;
 import carousel.itest.doubles.ManualLoop;
 import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
 import carousel.service.maglev.internal.agreement.HealthResults;
 import carousel.service.maglev.internal.agreement.SlowStartTimers;
-import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +33,13 @@ class GroupTest {
 
     @Test
     void silentClientDoesNotBlockBalancers() {
-        cluster.start();
-        cluster.network.joinSilently(0);
+        Map<String, String> keys = TestCluster.keys();
+        keys.put("tunnel.4", "10.99.0.4");
+        keys.remove("tunnel.1");
+        List.of(2, 3, 4).forEach(id -> cluster.add(id, keys));
+        loop.advanceMillis(500);
+        cluster.network.markAsOldRelease(1);
+        joinAsClient(1, (sender, message) -> {});
         loop.advanceMillis(5_500);
         cluster.node(2).set("mtu", "1400");
         cluster.node(2).set("pool.web.slow_start_ms", "1000");
@@ -41,9 +47,9 @@ class GroupTest {
         cluster.node(3).set("pool.web.backend.10.77.0.14.weight", "1");
         loop.advanceMillis(2_000);
         cluster.assertAllEqual();
-        assertEquals(1400, cluster.node(1).state().settings().mtuBytes());
-        assertEquals(3, cluster.node(1).state().balancers().backends().size());
-        var agreed = cluster.node(1).balancer.agreed();
+        assertEquals(1400, cluster.node(4).state().settings().mtuBytes());
+        assertEquals(3, cluster.node(4).state().balancers().backends().size());
+        var agreed = cluster.node(4).balancer.agreed();
         assertEquals(Map.of(), agreed == null ? null : agreed.steps(), "steps are taken without the lowest node");
     }
 
@@ -52,12 +58,12 @@ class GroupTest {
         cluster.start();
         cluster.node(2).set("mtu", "1400");
         for (int i = 0; i < 30; i++) {
-            cluster.network.observe(new GroupMember(1001, 100 + i));
+            joinAsClient(4, (sender, message) -> {});
             loop.advanceMillis(10);
         }
         assertEquals(1400, cluster.node(1).state().settings().mtuBytes());
         long epoch = cluster.node(1).state().epoch();
-        cluster.network.observe(new GroupMember(1001, 99));
+        joinAsClient(4, (sender, message) -> {});
         loop.advanceMillis(200);
         assertEquals(epoch, cluster.node(1).state().epoch(), "no new exchange of states");
         cluster.assertAllEqual();
@@ -73,14 +79,18 @@ class GroupTest {
         SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
         keys.putAll(Map.of("hook", "/foreign", "no key", "1", "long", "x".repeat(20_000), "mtu", "1400"));
         keys.put("command.web", "/foreign");
-        cluster.network.joinAndRespond(
+        cluster.network.markAsOldRelease(4);
+        joinAsClient(
                 4,
-                message -> BalancerMessages.decode(message)
+                (sender, message) -> BalancerMessages.decode(message)
                         .filter(BalancerMessages.State.class::isInstance)
                         .map(BalancerMessages.State.class::cast)
                         .filter(state -> state.version() < 99)
                         .map(state -> BalancerMessages.encode(new BalancerMessages.State(
-                                state.view(), 0, 99, 0, keys, new TreeMap<>(), HealthResults.NONE))));
+                                state.view(), 0, 99, 0, keys, new TreeMap<>(), HealthResults.NONE)))
+                        .ifPresent(response -> {
+ var unused = cluster.network.sessions(4).get(0).multicast(response);
+}));
         loop.advanceMillis(500);
         assertNull(cluster.node(2).map.get("maglev.command.web"));
         assertEquals("1400", String.valueOf(cluster.node(2).map.get("maglev.mtu")), "the state was adopted");
@@ -108,7 +118,7 @@ class GroupTest {
         }
         assertEquals(1300, late.state().settings().mtuBytes(), "alone it goes by its file");
         cluster.isQuorate = true;
-        cluster.network.partition(Set.of());
+        cluster.network.heal();
         loop.advanceMillis(1_000);
         assertEquals(1500, late.state().settings().mtuBytes());
         cluster.assertAllEqual();
@@ -155,13 +165,12 @@ class GroupTest {
         "pool.web.backend.10.77.0.11.state, draining"
     })
     void changeThatRelease02RejectsWaitsForUpgrade(String key, String value) {
-        cluster.network.hasOldNodes = true;
+        cluster.network.markAsOldRelease(3);
         cluster.start();
         cluster.node(1).set(key, value);
         loop.advanceMillis(2_000);
         assertNull(cluster.node(2).map.get("maglev." + key));
         assertTrue(cluster.node(1).balancer.problem().contains("0.2.0, which would reject maglev." + key + "."));
-        cluster.network.hasOldNodes = false;
         cluster.kill(3);
         loop.advanceMillis(2_000);
         assertEquals(value, String.valueOf(cluster.node(2).map.get("maglev." + key)));
@@ -205,7 +214,7 @@ class GroupTest {
         late.unreachable.add("10.77.0.12");
         loop.advanceMillis(10_000);
         assertNotEquals(key, late.map.get("maglev.hash_key"));
-        cluster.network.partition(Set.of());
+        cluster.network.heal();
         loop.advanceMillis(1_000);
         assertEquals(key, first.map.get("maglev.hash_key"));
         cluster.assertAllEqual();
@@ -220,13 +229,24 @@ class GroupTest {
         assertEquals(Backend.State.DOWN, node.backend("10.77.0.12"));
         String before = node.digest();
         long epoch = node.state().epoch();
-        cluster.network.endSession(1);
+        cluster.network.endSessions(1, "it fell behind");
         loop.advanceMillis(2_000);
         assertTrue(node.state().epoch() > epoch, "it is in the group again");
         assertEquals(before, node.digest());
         node.set("mtu", "1400");
         loop.advanceMillis(200);
         assertEquals(1400, node.state().settings().mtuBytes());
+    }
+
+    @Test
+    void retriesFailedJoin() {
+        cluster.network.crash(1);
+        TestCluster.Node node = cluster.add(1, TestCluster.keys());
+        loop.advanceMillis(2_000);
+        assertNull(node.installer.current());
+        cluster.network.restart(1);
+        loop.advanceMillis(2_000);
+        assertEquals(3, node.pool().backends().size());
     }
 
     /** Backends that were disconnected together also return together. */
@@ -243,6 +263,11 @@ class GroupTest {
         loop.advanceMillis(1_000);
         assertEquals(rebuilds + 1, rebuilds());
         cluster.assertAllEqual();
+    }
+
+    /** Joins an ordinary client. It is an observer, unless its node runs an old release. */
+    private void joinAsClient(int nodeId, GroupListener listener) {
+        cluster.network.cpg(nodeId).join(JoinRequest.of(Balancer.GROUP), listener);
     }
 
     private int rebuilds() {

@@ -8,13 +8,14 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Pool;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
+import carousel.itest.doubles.SimulatedGroup;
 import carousel.service.maglev.internal.floating.FloatingHost;
 import carousel.service.maglev.internal.health.CheckResult;
 import carousel.service.maglev.internal.packet.Packets;
 import carousel.service.maglev.internal.plane.MemoryPlane;
+import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.NodeCondition;
-import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -22,13 +23,36 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 
 /** Balancers in one process group and in virtual time. */
 public final class TestCluster {
+    static final int MAX_NODES = 5;
+
     final ManualLoop loop = new ManualLoop();
-    final FakeGroupNetwork network = new FakeGroupNetwork(loop);
+    final SimulatedGroup network;
     final Map<Integer, Node> nodes = new TreeMap<>();
+    private final Executor reconciler;
     boolean isQuorate = true;
+
+    /** How many nodes a ring needs for quorum, in addition to {@link #isQuorate}. */
+    int quorum = 1;
+
+    /** Creates a cluster whose group delivers everything whenever the loop runs. */
+    TestCluster() {
+        this(1, Runnable::run);
+        network.runOn(loop::execute);
+    }
+
+    /**
+     * Creates a cluster whose group moves only when the test takes its steps.
+     *
+     * @param reconciler runs the passes that build and install the lookup tables
+     */
+    TestCluster(long seed, Executor reconciler) {
+        this.reconciler = reconciler;
+        network = new SimulatedGroup(seed, MAX_NODES);
+    }
 
     /** One balancer with a plane in memory, and the backends that it cannot reach. */
     final class Node {
@@ -36,7 +60,7 @@ public final class TestCluster {
         final Set<String> unreachable = new HashSet<>();
         final MemoryPlane plane = new MemoryPlane(loop::nanoTime);
         final Installer installer =
-                new Installer(Runnable::run, new RouteAnnouncer(Runnable::run, loop::nanoTime, Duration.ofSeconds(10)));
+                new Installer(reconciler, new RouteAnnouncer(Runnable::run, loop::nanoTime, Duration.ofSeconds(10)));
         final Balancer balancer;
         FloatingHost.Assignment assignment = FloatingHost.Assignment.NONE;
 
@@ -47,8 +71,8 @@ public final class TestCluster {
                     id,
                     loop,
                     map,
-                    network.at(id),
-                    () -> isQuorate,
+                    network.cpg(id),
+                    () -> isQuorate && network.ring(id).size() >= quorum,
                     () -> "%032x".formatted(id),
                     installer,
                     (probe, answer) -> loop.execute(() -> answer.accept(
@@ -121,7 +145,7 @@ public final class TestCluster {
         return Objects.requireNonNull(nodes.get(id));
     }
 
-    /** Simulates a crash of the node. */
+    /** Kills the process of a balancer. */
     void kill(int id) {
         network.kill(id);
         node(id).balancer.stop();

@@ -1,0 +1,149 @@
+package carousel.service.maglev.internal.floating;
+
+import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.InternalGroup;
+import carousel.api.cpg.InternalGroupChange;
+import carousel.api.cpg.InternalGroupListener;
+import carousel.api.cpg.JoinRequest;
+import carousel.itest.doubles.ManualLoop;
+import carousel.itest.doubles.SimulatedGroup;
+import carousel.service.maglev.internal.agreement.BalancerMessages;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
+import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.floating.FloatingHost.Ability;
+import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
+import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The electors of up to five nodes in a simulated group. */
+final class TestElectors {
+    private static final String GROUP = InternalGroup.LOAD_BALANCER.groupName();
+
+    final SimulatedGroup group;
+    final ManualLoop loop = new ManualLoop();
+    final Map<Integer, Node> nodes = new TreeMap<>();
+
+    private final int quorum;
+    private List<FloatingSettings> settings;
+
+    final class Node implements InternalGroupListener {
+        final int id;
+        final Elector elector;
+        final CpgSession session;
+        final Map<String, Fitness> fitness = new HashMap<>();
+        Assignment assignment = Assignment.NONE;
+        int memberCount;
+        int sentCount;
+        boolean isQuorate;
+
+        Node(int id) {
+            this.id = id;
+            session = group.cpg(id).join(JoinRequest.of(GROUP), this);
+            elector = new Elector(id, loop, () -> isQuorate, this::send, this::assigned);
+            elector.configure(settings);
+        }
+
+        private void send(OwnerCandidacy candidacy) {
+            sentCount++;
+            var unused = session.multicast(BalancerMessages.encode(candidacy));
+        }
+
+        @Override
+        public void delivered(GroupMember sender, ByteBuffer message) {
+            elector.delivered(sender, (OwnerCandidacy) BalancerMessages.decode(message).orElseThrow());
+        }
+
+        /** As in a real ring, a node learns of the new members before it learns whether they have quorum. */
+        @Override
+        public void groupChanged(InternalGroupChange change) {
+            memberCount = change.participants().members().size();
+            elector.membershipChanged(change.participants().members(), change.hasOldNodes());
+            elector.refresh();
+            isQuorate = memberCount >= quorum;
+            elector.refresh();
+        }
+
+        private void assigned(Assignment next) {
+            if (!assignment.owned().containsAll(next.owned()) && memberCount < quorum) {
+                throw new AssertionError("node " + id + " takes " + next.owned() + " without quorum");
+            }
+            assignment = next;
+        }
+
+        void setFitness(String name, Fitness now) {
+            fitness.put(name, now);
+            report();
+        }
+
+        private void report() {
+            Presence presence = new Presence(Set.of((long) id), Map.of());
+            elector.abilityChanged(new Ability(Map.copyOf(fitness), presence));
+        }
+
+        void setFit() {
+            settings.forEach(floating -> fitness.put(floating.name(), new Fitness(1, 1, false)));
+            report();
+        }
+    }
+
+    TestElectors(long seed, int quorum, List<FloatingSettings> settings) {
+        group = new SimulatedGroup(seed, 5);
+        this.quorum = quorum;
+        this.settings = settings;
+    }
+
+    Node node(int id) {
+        return Objects.requireNonNull(nodes.get(id));
+    }
+
+    void configure(List<FloatingSettings> now) {
+        settings = now;
+        nodes.values().forEach(node -> node.elector.configure(now));
+    }
+
+    /** Starts a node whose first checks are still running. */
+    Node start(int id) {
+        nodes.put(id, new Node(id));
+        return node(id);
+    }
+
+    /** Starts a member that never sends, like a balancer of release 0.2.0. */
+    void startSilent(int id) {
+        group.markAsOldRelease(id);
+        group.cpg(id).join(JoinRequest.of(GROUP), (sender, message) -> {});
+    }
+
+    /** Cuts a node's power, so that the others may miss its last messages. */
+    void kill(int id) {
+        group.crash(id);
+        group.restart(id);
+        node(id).elector.stop();
+        nodes.remove(id);
+    }
+
+    void settle() {
+        group.settle();
+    }
+
+    void pass(long millis) {
+        settle();
+        loop.advanceMillis(millis);
+        settle();
+    }
+
+    /** Returns the ids of the nodes that serve a set of addresses. */
+    List<Integer> owners(String name) {
+        return nodes.values().stream()
+                .filter(node -> node.assignment.owned().contains(name))
+                .map(node -> node.id)
+                .toList();
+    }
+}
