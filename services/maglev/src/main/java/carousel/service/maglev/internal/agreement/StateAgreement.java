@@ -7,9 +7,9 @@ import carousel.service.maglev.internal.agreement.BalancerMessages.Message;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Settle;
 import carousel.service.maglev.internal.agreement.BalancerMessages.State;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Steps;
-import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -178,18 +178,19 @@ public final class StateAgreement {
         votes.retainOnly(now);
         if (memberJoined || states != null) {
             states = new HashMap<>();
-            group.accept(BalancerMessages.encode(new State(
-                    view(),
-                    agreed.epoch(),
-                    agreed.version(),
-                    ageMillis(),
-                    agreed.keys(),
-                    agreed.steps(),
-                    localResults)));
+            sendState();
         } else {
             publish(agreed.withEpoch(agreed.epoch() + EPOCHS_PER_VIEW));
             recountVotes();
+            if (!members.stream().allMatch(votes::has)) {
+                // A state that missed the last exchange names the previous members, so it would now be ignored.
+                sendState();
+            }
         }
+    }
+
+    private void sendState() {
+        group.accept(BalancerMessages.encode(new State(view(), agreed.epoch(), agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), localResults)));
     }
 
     /** Returns a state message for observing clients, without the configuration, backends and health results. */

@@ -249,6 +249,20 @@ class GroupTest {
         assertEquals(3, node.pool().backends().size());
     }
 
+    @Test
+    void countsBalancerWhoseStateIsDelayedUntilAnotherHasLeft() {
+        cluster.start();
+        cluster.network.blockSending(2, true);
+        cluster.add(4, TestCluster.keys());
+        loop.advanceMillis(6_000);
+        cluster.kill(4);
+        assertEquals(2, cluster.node(1).state().balancers().backends().size());
+        cluster.network.blockSending(2, false);
+        loop.advanceMillis(500);
+        assertEquals(3, cluster.node(1).state().balancers().backends().size());
+        cluster.assertAllEqual();
+    }
+
     /** Backends that were disconnected together also return together. */
     @Test
     void batchesSlowStartSteps() {
