@@ -95,6 +95,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private final RejoiningSession session;
     private @Nullable StateAgreement agreement;
     private SortedMap<String, String> written = new TreeMap<>();
+    private long writtenVersion;
     private String problem = "";
     private int pollCount;
 
@@ -328,10 +329,13 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         if (current == null) {
             return;
         }
-        if (!written.equals(now.keys())) {
+        // The version falls if an exchange has ended without this node's newer state. The map then keeps the newer
+        // keys, so that they are proposed again.
+        if (now.version() >= writtenVersion && !written.equals(now.keys())) {
             keys.applyChanges(written, now.keys());
-            written = now.keys();
         }
+        written = now.keys();
+        writtenVersion = now.version();
         proposalDiscarded();
         health.apply(current.configuration());
         elector.configure(current.configuration().floating());

@@ -263,6 +263,23 @@ class GroupTest {
         cluster.assertAllEqual();
     }
 
+    @Test
+    void restoresKeysAfterExchangeThatOnlyNewNodeAnswered() {
+        TestCluster.Node first = cluster.add(1, TestCluster.keys());
+        loop.advanceMillis(500);
+        first.set("mtu", "1400");
+        loop.advanceMillis(500);
+        var hashKey = first.map.get("maglev.hash_key");
+        cluster.network.blockSending(1, true);
+        TestCluster.Node late = cluster.add(2, TestCluster.keys());
+        loop.advanceMillis(6_000);
+        cluster.network.blockSending(1, false);
+        loop.advanceMillis(2_000);
+        assertEquals(1400, late.state().settings().mtuBytes());
+        assertEquals(hashKey, late.map.get("maglev.hash_key"));
+        cluster.assertAllEqual();
+    }
+
     /** Backends that were disconnected together also return together. */
     @Test
     void batchesSlowStartSteps() {
