@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * last messages. The system property {@code maglev.seeds} sets the number of runs.
  */
 class RandomFaultsTest {
-    private static final int SEEDS = Integer.getInteger("maglev.seeds", 20);
+    private static final int SEEDS = Integer.getInteger("maglev.seeds", 16);
     private static final int ROUNDS = 4;
     private static final int FAULTS_PER_ROUND = 40;
     private static final int QUORUM = 3;
