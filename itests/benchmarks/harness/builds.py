@@ -14,15 +14,16 @@ LOAD_MODULE = "itests/load"
 
 
 def maven(modules: Iterable[str]) -> None:
-    skips = ["-Dmaven.test.skip=true", "-Dspotless.check.skip=true"]
+    skips = ["-Dmaven.test.skip=true", "-Dspotless.check.skip=true", "-Dcarousel.unchecked=true"]
     command = ["mvn", "-B", "-q", "package", *skips, "-pl", ",".join(modules), "-am"]
     processes.run(command, MAVEN_TIMEOUT_SECONDS, cwd=ROOT)
 
 
-def compile_client(name: str, directory: Path) -> Path:
-    """Compiles a libcpg client from itests/benchmarks/native into the directory."""
+def compile_client(name: str, directory: Path, library: str = "cpg") -> Path:
+    """Compiles a client of a C library from itests/benchmarks/native into the directory."""
     program = directory / name
-    processes.run(["cc", "-O2", "-o", program, ROOT / f"itests/benchmarks/native/{name}.c", "-lcpg", "-lpthread"])
+    source = ROOT / f"itests/benchmarks/native/{name}.c"
+    processes.run(["cc", "-O2", "-o", program, source, f"-l{library}", "-lpthread"])
     return program
 
 

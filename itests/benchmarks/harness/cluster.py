@@ -4,7 +4,7 @@ import contextlib
 import re
 import shutil
 import subprocess
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from harness import builds, processes
@@ -27,26 +27,45 @@ class Cluster:
         self._processes: dict[int, subprocess.Popen[str]] = {}
         self._running = contextlib.ExitStack()
 
-    def create(self, crypto: str, sched_rr: str) -> None:
-        self._directory.mkdir()
-        options = ["--nodes", len(self.nodes), "--crypto", crypto, "--sched-rr", sched_rr]
-        self.namespaces.script("up", "--no-start", *options, *(f"--set={line}" for line in self.system.settings))
+    def create(self, crypto: str, sched_rr: str, *options: object) -> None:
+        """Creates the namespaces and the configuration. The options are those of "corosync-cluster up"."""
+        self._directory.mkdir(parents=True)
+        common = ["--no-start", "--nodes", len(self.nodes), "--crypto", crypto, "--sched-rr", sched_rr]
+        self.namespaces.script("up", *common, *options, *(f"--set={line}" for line in self.system.settings))
 
-    def start(self, nodes: Iterable[int], java_options: str = "") -> None:
+    def start(
+        self, nodes: Iterable[int], java_options: str = "", prefix: Sequence[object] = (), own_session: bool = False
+    ) -> None:
+        """Starts nodes without waiting for them. A session matters because Linux can share the CPUs by session."""
         environment = builds.java_environment(self.system.java_home)
         environment["CAROUSEL_OPTS"] = f"{self.system.java_options} {java_options}"
         for node in nodes:
             with self._output(node).open("w") as output:
                 self._processes[node] = self._running.enter_context(
                     processes.spawn(
-                        self._node_command(node), stdin=subprocess.PIPE, stdout=output, stderr=output, env=environment
+                        [*prefix, *self._node_command(node)],
+                        stdin=subprocess.PIPE,
+                        stdout=output,
+                        stderr=output,
+                        env=environment,
+                        start_new_session=own_session,
                     )
                 )
+
+    def kill(self, nodes: Iterable[int]) -> None:
+        """Kills those of the nodes that run. They keep their state, and can be started again."""
+        killed = {node: self._processes.pop(node) for node in nodes if node in self._processes}
+        for process in killed.values():
+            process.kill()
+        for node, process in killed.items():
+            process.wait()
+            for stale in ("ready", "shell.address"):
+                (self.state_directory(node) / stale).unlink(missing_ok=True)
 
     def stop(self) -> None:
         """Kills all nodes and deletes their state directories."""
         self._running.close()
-        for node in self._processes:
+        for node in self.nodes:
             shutil.rmtree(self.state_directory(node), ignore_errors=True)
         self._processes.clear()
 
@@ -56,14 +75,14 @@ class Cluster:
 
     def await_ready(self, node: int, poll_seconds: float = POLL_SECONDS) -> None:
         def is_ready() -> bool:
-            self._require_running()
+            self.require_running()
             return self.system.is_daemon(node) or (self.state_directory(node) / "ready").exists()
 
         await_true(f"node {node} of {self.system.name} is ready", is_ready, self._start_seconds(), poll_seconds)
 
     def await_ring(self) -> None:
         def is_complete() -> bool:
-            self._require_running()
+            self.require_running()
             return all(map(self._has_complete_ring, self.nodes))
 
         for node in self.nodes:
@@ -77,9 +96,9 @@ class Cluster:
         try:
             yield
         finally:
-            self._require_running()
+            self.require_running()
         if self._ring_count() != rings:
-            raise Failure(f"the ring of {self.system.name} changed during a run:\n{self._log(1)[-2000:]}")
+            raise Failure(f"the ring of {self.system.name} changed during a run:\n{self.log(1)[-2000:]}")
 
     def command(self, node: int, *arguments: object) -> list[object]:
         return [*self.namespaces.inside(node), *arguments]
@@ -89,6 +108,16 @@ class Cluster:
 
     def state_directory(self, node: int) -> Path:
         return self._directory / f"state{node}"
+
+    def log(self, node: int) -> str:
+        path = self.namespaces.node_directory(node) / "log/corosync.log"
+        return path.read_text(errors="replace") if path.exists() else ""
+
+    def require_running(self) -> None:
+        for node, process in self._processes.items():
+            if process.poll() is not None:
+                details = (self.log(node) + self._output(node).read_text(errors="replace"))[-2000:]
+                raise Failure(f"node {node} of {self.system.name} exited with status {process.returncode}:\n{details}")
 
     def _node_command(self, node: int) -> list[object]:
         if self._home is None or self.system.is_daemon(node):
@@ -103,19 +132,9 @@ class Cluster:
     def _output(self, node: int) -> Path:
         return self._directory / f"node{node}.out"
 
-    def _log(self, node: int) -> str:
-        path = self.namespaces.node_directory(node) / "log/corosync.log"
-        return path.read_text(errors="replace") if path.exists() else ""
-
     def _has_complete_ring(self, node: int) -> bool:
-        latest_ring = self._log(node).rpartition("Sync members")[2]
+        latest_ring = self.log(node).rpartition("Sync members")[2]
         return re.match(rf"\[{len(self.nodes)}\].*Completed service sync", latest_ring, re.DOTALL) is not None
 
     def _ring_count(self) -> int:
-        return self._log(1).count("A new membership")
-
-    def _require_running(self) -> None:
-        for node, process in self._processes.items():
-            if process.poll() is not None:
-                details = (self._log(node) + self._output(node).read_text(errors="replace"))[-2000:]
-                raise Failure(f"node {node} of {self.system.name} exited with status {process.returncode}:\n{details}")
+        return self.log(1).count("A new membership")

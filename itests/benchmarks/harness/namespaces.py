@@ -1,18 +1,31 @@
-"""The namespaces of one cluster, which itests/native/corosync-cluster creates."""
+"""Network namespaces: those of a cluster, which itests/native/corosync-cluster creates, and one for this process."""
 
+import ctypes
 import itertools
 import os
 import subprocess
 from pathlib import Path
 
 from harness import processes
+from harness.failure import Failure
 
 SCRIPT = Path(__file__).resolve().parents[2] / "native/corosync-cluster"
 STATE_DIRECTORY = Path("/run/corosync-cluster")
 # Long enough to wait for a ring of 64 daemons.
 SCRIPT_TIMEOUT_SECONDS = 600
+CLONE_NEWNET = 0x40000000
 
 _numbers = itertools.count()
+
+
+def enter_own_network(mtu: int) -> None:
+    """Moves this process to a new network namespace, with multicast and 127.0.0.1 to 127.0.0.3 on its loopback."""
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
+        raise Failure(f"cannot create a network namespace: {os.strerror(ctypes.get_errno())}")
+    processes.run(["ip", "link", "set", "lo", "up", "mtu", mtu, "multicast", "on"])
+    processes.run(["ip", "route", "add", "224.0.0.0/4", "dev", "lo"])
+    for host in (2, 3):
+        processes.run(["ip", "address", "add", f"127.0.0.{host}/8", "dev", "lo"])
 
 
 class Namespaces:
@@ -20,7 +33,7 @@ class Namespaces:
 
     def __init__(self) -> None:
         # The script accepts at most eight characters.
-        self.name = f"b{os.getpid() % 100_000:05d}{next(_numbers) % 100:02d}"
+        self.name = f"b{os.getpid() % 0x10000:04x}{next(_numbers) % 0x1000:03x}"
 
     def script(self, *arguments: object) -> str:
         return processes.run([SCRIPT, "--name", self.name, *arguments], SCRIPT_TIMEOUT_SECONDS)

@@ -76,8 +76,9 @@ def children_cpu_nanos(pid: int) -> int:
     return (int(user) + int(system)) * 10**9 // os.sysconf("SC_CLK_TCK")
 
 
-def resident_megabytes(pid: int) -> float:
-    kibibytes = re.findall(r"VmRSS:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())
+def resident_megabytes(pid: int, *, peak: bool = False) -> float:
+    field = "VmHWM" if peak else "VmRSS"
+    kibibytes = re.findall(rf"{field}:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())
     if not kibibytes:
         raise Failure(f"process {pid} has exited")
     return int(kibibytes[0]) * 1024 / 1e6

@@ -17,7 +17,16 @@ from harness.table import Table
 
 T = TypeVar("T")
 
-DEBIAN_PACKAGES = {"ip": "iproute2", "nsenter": "util-linux", "cc": "gcc", "mvn": "maven", "etcd": "etcd-server"}
+DEBIAN_PACKAGES = {
+    "cc": "gcc",
+    "corosync-cmapctl": "corosync",
+    "etcd": "etcd-server",
+    "ip": "iproute2",
+    "java": "default-jdk",
+    "mvn": "maven",
+    "nft": "nftables",
+    "nsenter": "util-linux",
+}
 
 
 def require(*programs: str) -> None:

@@ -3,7 +3,6 @@
 import argparse
 import contextlib
 import os
-import runpy
 import select
 import socket
 import subprocess
@@ -14,6 +13,7 @@ from pathlib import Path
 
 from harness import builds, options, processes
 from harness.failure import TIMEOUT_SECONDS, Failure, await_true
+from harness.namespaces import enter_own_network
 from harness.session import Session, require
 from harness.systems import CAROUSEL
 
@@ -44,11 +44,7 @@ def prepare(session: Session) -> None:
     """Builds the members, and moves this process to a network namespace of its own."""
     require("ip")
     session.build("itests/benchmarks", "samples/java")
-    script = runpy.run_path(str(builds.ROOT / "itests/benchmarks/run-jgroups"))
-    try:
-        script["enter_own_network"](MTU)
-    except script["Failure"] as failure:
-        raise Failure(str(failure)) from failure
+    enter_own_network(MTU)
 
 
 def address(index: int) -> str:

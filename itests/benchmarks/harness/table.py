@@ -16,9 +16,22 @@ def number(value: float, digits: int = 3) -> str:
     return f"{rounded:,.{max(0, digits - 1 - math.floor(math.log10(abs(rounded))))}f}"
 
 
-def with_range(values: Sequence[float], digits: int = 3) -> str:
-    median = number(statistics.median(values), digits)
-    return median if len(values) == 1 else f"{median} ({number(min(values), digits)} to {number(max(values), digits)})"
+def with_range(values: Iterable[float], digits: int = 3, decimals: int | None = None) -> str:
+    """Formats the median, and the range if the values differ. If decimals are given, they replace the digits."""
+    ordered = sorted(values)
+    lowest, median, highest = (
+        number(value, digits) if decimals is None else f"{value:,.{decimals}f}"
+        for value in (ordered[0], statistics.median(ordered), ordered[-1])
+    )
+    return median if lowest == highest else f"{median} ({lowest} to {highest})"
+
+
+def markdown(headings: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    """Formats a table with aligned columns."""
+    body = list(rows)
+    widths = [max(map(len, column)) for column in zip(headings, *body, strict=True)]
+    lines = [headings, ["-" * width for width in widths], *body]
+    return "\n".join(f"| {' | '.join(map(str.ljust, cells, widths))} |" for cells in lines)
 
 
 def size_label(size_bytes: int) -> str:
@@ -37,28 +50,28 @@ class Table:
         self._columns = list(columns)
         self._ratios = list(ratios)
         self._shows_value_ranges = shows_value_ranges
-        self._rows: dict[str, dict[str, list[float]]] = {}
+        self.rows: dict[str, dict[str, list[float]]] = {}
 
     def add(self, column: str, prefix: str, values: Mapping[str, float]) -> None:
         """Adds one round to the rows "PREFIX: NAME", and reports the values on standard error."""
         for name, value in values.items():
-            self._rows.setdefault(f"{prefix}: {name}" if prefix else name, {}).setdefault(column, []).append(value)
+            self.rows.setdefault(f"{prefix}: {name}" if prefix else name, {}).setdefault(column, []).append(value)
         report = "; ".join(f"{name} {number(value)}" for name, value in values.items())
         print(f"  {', '.join(filter(None, (column, prefix)))}: {report}", file=sys.stderr)
 
-    def lines(self) -> list[str]:
-        rows = self._rows.values()
+    def cells(self) -> dict[str, list[str]]:
+        """Returns the formatted cells of each column, by heading."""
+        rows = self.rows.values()
         columns = {name: [self._value_cell(row.get(name, [])) for row in rows] for name in self._columns}
         for own, peer in self._ratios:
             columns[f"{own} / {peer}"] = [self._ratio_cell(row.get(own, []), row.get(peer, [])) for row in rows]
-        shown = [["Measurement", *self._rows]]
-        shown += [[heading, *cells] for heading, cells in columns.items() if set(cells) - {MISSING}]
-        heading, *body = (f"| {' | '.join(cells)} |" for cells in zip(*shown, strict=True))
-        return [heading, "|---" * len(shown) + "|", *body]
+        return columns
 
     def print(self) -> None:
-        if self._rows:
-            print("", *self.lines(), sep="\n", flush=True)
+        if self.rows:
+            shown = {heading: cells for heading, cells in self.cells().items() if set(cells) - {MISSING}}
+            rows = zip(self.rows, *shown.values(), strict=True)
+            print("", markdown(["Measurement", *shown], rows), sep="\n", flush=True)
 
     def _value_cell(self, values: list[float]) -> str:
         if not values:

@@ -8,14 +8,12 @@ The groups wait while another one is measured. At rest, all of them are measured
 """
 
 import argparse
-import contextlib
 import runpy
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from harness import builds, options, pacing
-from harness.failure import Failure
+from harness.namespaces import enter_own_network
 from harness.session import Session, require
 from harness.systems import BASELINE, CAROUSEL
 from harness.table import Table
@@ -67,17 +65,6 @@ def embedded_jar(tree: Path) -> str:
     return str(builds.built_file(tree, "samples/java/target/samples.jar", "itests/samples/java/target/samples.jar"))
 
 
-@contextlib.contextmanager
-def jgroups_benchmark() -> Iterator[dict[str, Any]]:
-    """Loads run-jgroups, and converts its errors."""
-    builds.built_file(builds.ROOT, "itests/benchmarks/target/lib/jgroups-*.jar")
-    script = runpy.run_path(str(builds.ROOT / "itests/benchmarks/run-jgroups"))
-    try:
-        yield script
-    except script["Failure"] as failure:
-        raise Failure(str(failure)) from failure
-
-
 def run(session: Session, arguments: argparse.Namespace) -> None:
     require("ip")
     session.build("itests/benchmarks", "samples/java")
@@ -85,15 +72,16 @@ def run(session: Session, arguments: argparse.Namespace) -> None:
     names = [*arguments.stacks, *trees]
     table = session.table(Table(names, [(CAROUSEL, name) for name in names if name != CAROUSEL]))
     member_options = argparse.Namespace(folder=str(session.directory), java_options=arguments.java_options)
-    with jgroups_benchmark() as script:
-        script["SYSTEMS"].update({name: (embedded_jar(tree), "carousel") for name, tree in trees.items()})
-        groups = []
-        for name in names:
-            # The groups use the same ports, so each is started in a new network namespace.
-            script["enter_own_network"](MTU)
-            group = session.enter_context(script["Group"](JGROUPS_STACKS.get(name, name), member_options))
-            group.fill()
-            groups.append(Members(name, group))
-            pacing.warm_up(groups[-1], arguments.warm_up)
-        for _ in session.rounds():
-            pacing.measure_round(groups, arguments.rates, arguments.seconds, table)
+    builds.built_file(builds.ROOT, "itests/benchmarks/target/lib/jgroups-*.jar")
+    script = runpy.run_path(str(builds.ROOT / "itests/benchmarks/run-jgroups"))
+    script["SYSTEMS"].update({name: (embedded_jar(tree), "carousel") for name, tree in trees.items()})
+    groups = []
+    for name in names:
+        # The groups use the same ports, so each is started in a new network namespace.
+        enter_own_network(MTU)
+        group = session.enter_context(script["Group"](JGROUPS_STACKS.get(name, name), member_options))
+        group.fill()
+        groups.append(Members(name, group))
+        pacing.warm_up(groups[-1], arguments.warm_up)
+    for _ in session.rounds():
+        pacing.measure_round(groups, arguments.rates, arguments.seconds, table)
