@@ -80,8 +80,7 @@ class SignedDeploymentIT {
             node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
             Path markerFile = directory.resolve("told");
             ProbeBundle.drop(home.resolve("deploy/unsigned.jar"), "1.0.0", markerFile);
-            node.await(
-                    "it is refused", () -> node.log().contains("unsigned.jar is not deployed: it is not signed"));
+            node.await("it is refused", () -> node.log().contains("unsigned.jar is not deployed: it is not signed"));
             Path signed = directory.resolve("signed.jar");
             ProbeBundle.drop(signed, "1.0.1", markerFile);
             run("jarsigner", "-keystore", keys.toString(), "-storepass", PASSWORD, signed.toString(), "me");

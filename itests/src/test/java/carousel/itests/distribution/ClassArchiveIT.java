@@ -100,8 +100,7 @@ class ClassArchiveIT {
     private UsedCaches usedByReady(NodeProcess node) throws Exception {
         try {
             node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
-            boolean isMapped = Files.readString(
-                            Path.of("/proc/" + node.pid() + "/maps"))
+            boolean isMapped = Files.readString(Path.of("/proc/" + node.pid() + "/maps"))
                     .contains(directory.resolve("classes.jsa").toString());
             assertTrue(node.shell("lb").contains("Active"), "bundles are there");
             boolean isCopied = isCopied(node);

@@ -95,10 +95,7 @@ class DistributionIT {
         node.await("more polls go by", () -> !Files.exists(markerFile));
         assertEquals(
                 1,
-                node.log()
-                        .lines()
-                        .filter(text -> text.contains("broken.jar"))
-                        .count(),
+                node.log().lines().filter(text -> text.contains("broken.jar")).count(),
                 node::log);
         node.await("all else is as before", () -> before.equals(node.shell("lb"))); // the file goes before its bundle
     }
@@ -108,9 +105,7 @@ class DistributionIT {
         NodeProcess second = node.startAnother();
         assertEquals(18, second.awaitExit(), second::log);
         assertTrue(second.log().contains("process " + node.pid()), second::log);
-        assertTrue(
-                second.log().contains("error   [MAIN  ] Another Corosync instance is already running"),
-                second::log);
+        assertTrue(second.log().contains("error   [MAIN  ] Another Corosync instance is already running"), second::log);
         assertTrue(
                 second.log()
                         .contains(
@@ -153,9 +148,8 @@ class DistributionIT {
     @Test
     void stateIsDumpedOnRequest() throws Exception {
         node.await("a ring is formed", () -> node.log().contains("ready to provide service"));
-        Process kill = new ProcessBuilder("kill", "-USR2", "" + node.pid())
-                .inheritIO()
-                .start();
+        Process kill =
+                new ProcessBuilder("kill", "-USR2", "" + node.pid()).inheritIO().start();
         assertEquals(0, kill.waitFor());
         node.await(
                 "the ring and the services are reported",

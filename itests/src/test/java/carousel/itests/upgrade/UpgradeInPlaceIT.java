@@ -93,9 +93,7 @@ class UpgradeInPlaceIT {
             String command = Files.readString(Path.of("/proc/" + node.pid() + "/cmdline"));
             assertTrue(command.startsWith("nodeofit\0"), command);
             assertTrue(command.contains("\0-Dmine=kept\0"), command);
-            assertEquals(
-                    "nodeofit\n",
-                    Files.readString(Path.of("/proc/" + node.pid() + "/comm")));
+            assertEquals("nodeofit\n", Files.readString(Path.of("/proc/" + node.pid() + "/comm")));
         } finally {
             node.close();
         }
