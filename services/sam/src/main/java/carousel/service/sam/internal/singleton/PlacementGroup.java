@@ -1,6 +1,5 @@
 package carousel.service.sam.internal.singleton;
 
-import carousel.api.CorosyncException;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
@@ -9,12 +8,12 @@ import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.text.group.RejoiningSession;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,66 +23,54 @@ import org.slf4j.LoggerFactory;
 /** Connects a {@link Placement} to the supervisors' process group. Use only on the placement's event loop. */
 final class PlacementGroup {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** Services have process ids from here on. Nodes before 0.3.0 have no singletons, but their clients can join. */
     private static final int MIN_SERVICE_PROCESS_ID = 1 << 30;
 
     private final EventLoop loop;
     private final Placement placement;
-    private final LoopTimer retry;
+    private final LoopTimer resend;
     private final Set<Integer> warnedNodes = new HashSet<>();
+    private final RejoiningSession session;
     private @Nullable Cpg cpg;
-    private @Nullable CpgSession session;
-    private @Nullable Listener listener;
+    private Set<Integer> members = Set.of();
 
     PlacementGroup(EventLoop loop, Placement placement) {
         this.loop = loop;
         this.placement = placement;
-        retry = loop.newTimer(this::recover);
+        resend = loop.newTimer(placement::resend);
+        session = new RejoiningSession(new Listener(), RejoiningSession.Scheduler.on(loop), LOG);
     }
 
     /** Joins through this service, or leaves the group if it is null. */
     void use(@Nullable Cpg next) {
-        if (!Objects.equals(next, cpg)) {
-            cpg = next;
-            leave();
-            recover();
+        if (Objects.equals(next, cpg)) {
+            return;
+        }
+        cpg = next;
+        // The instances must be stopping before the other members see this node leave and start their delay.
+        left();
+        session.close();
+        if (next != null) {
+            session.join(listener -> next.join(InternalGroup.SUPERVISORS.groupName(), listener, loop::tryExecute));
         }
     }
 
     void send(Report report) {
-        if (session != null) {
-            session.send(report.encode(), failure -> loop.tryExecute(() -> retryAfter(failure.toString())));
+        CpgSession current = session.current();
+        if (current != null) {
+            current.send(report.encode(), failure -> loop.tryExecute(() -> resendLater(failure)));
         }
     }
 
-    private void retryAfter(String failure) {
-        LOG.debug("The supervisors' process group is unavailable: {}", failure);
-        retry.start(RETRY_NANOS);
+    private void resendLater(Throwable failure) {
+        LOG.debug("Cannot send a report to the other supervisors: {}", failure.toString());
+        resend.start(RejoiningSession.RETRY_NANOS);
     }
 
-    private void recover() {
-        if (session != null) {
-            placement.resend();
-        } else if (cpg != null) {
-            try {
-                listener = new Listener();
-                session = cpg.join(InternalGroup.SUPERVISORS.groupName(), listener, loop::tryExecute);
-            } catch (CorosyncException e) {
-                retryAfter(e.toString());
-            }
-        }
-    }
-
-    private void leave() {
-        CpgSession ended = session;
-        session = null;
-        listener = null;
+    private void left() {
+        members = Set.of();
         placement.groupChanged(Set.of(), Set.of());
-        if (ended != null) {
-            ended.close();
-        }
     }
 
     private static boolean isService(GroupMember member) {
@@ -96,13 +83,10 @@ final class PlacementGroup {
                 .collect(Collectors.toSet());
     }
 
-    /** Handles the events of one session, until that session is replaced. */
     private final class Listener implements InternalGroupListener {
-        private Set<Integer> members = Set.of();
-
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {
-            if (!equals(listener) || !isService(sender)) {
+            if (!isService(sender)) {
                 return;
             }
             try {
@@ -122,7 +106,7 @@ final class PlacementGroup {
         public void membershipChanged(GroupChange change) {
             Set<Integer> now = nodeIds(change.members().stream());
             Set<Integer> joined = nodeIds(change.joined().stream().map(GroupChange.Changed::member));
-            if (equals(listener) && !(now.equals(members) && joined.isEmpty())) {
+            if (!now.equals(members) || !joined.isEmpty()) {
                 members = now;
                 placement.groupChanged(now, joined);
             }
@@ -130,10 +114,8 @@ final class PlacementGroup {
 
         @Override
         public void sessionEnded(String reason) {
-            if (equals(listener)) {
-                leave();
-                retryAfter(reason);
-            }
+            LOG.debug("The session in the supervisors' process group has ended: {}", reason);
+            left();
         }
     }
 }
