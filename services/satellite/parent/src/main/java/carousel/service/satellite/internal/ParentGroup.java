@@ -1,7 +1,6 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.cpg.Cpg;
-import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupChange;
@@ -9,11 +8,13 @@ import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.service.satellite.internal.RosterMessage.Kind;
+import carousel.text.group.RejoiningSession;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -52,7 +53,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
     private final EventLoop loop;
     private final Roster roster;
     private final Owner owner;
-    private final CpgSession session;
+    private final RejoiningSession session;
     /** The messages to send at the end of the current event loop iteration, in order. */
     private final ArrayDeque<RosterMessage> unsent = new ArrayDeque<>();
 
@@ -61,7 +62,8 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
         this.loop = loop;
         this.roster = roster;
         this.owner = owner;
-        session = cpg.join(JoinRequest.of(GROUP).onLoop(loop), this);
+        session = new RejoiningSession(this, RejoiningSession.Scheduler.on(loop), LOG);
+        session.join(listener -> cpg.join(JoinRequest.of(GROUP).onLoop(loop), listener));
     }
 
     /** Sends a message about one satellite. Consecutive messages of the same kind are merged. */
@@ -129,6 +131,21 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
         owner.parentsChanged(change.participants().left().stream()
                 .map(left -> left.member().nodeId())
                 .toList());
+        owner.changed();
+    }
+
+    /**
+     * Forgets all parents, because the roster now misses their messages. The connected satellites stay until the state
+     * exchange of the next join, unless another parent takes them over.
+     */
+    @Override
+    public void sessionEnded(String reason) {
+        LOG.warn("This node lost its membership in the parents' group and will rejoin: {}", reason);
+        unsent.clear();
+        Set<Integer> left = roster.parents();
+        left.remove(nodeId);
+        roster.parents(List.of(), false);
+        owner.parentsChanged(left);
         owner.changed();
     }
 
