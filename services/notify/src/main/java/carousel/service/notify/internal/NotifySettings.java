@@ -1,6 +1,7 @@
 package carousel.service.notify.internal;
 
 import carousel.text.SettingsFile;
+import carousel.text.value.ValueReader;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -95,20 +96,21 @@ record NotifySettings(
         values.keySet().stream()
                 .filter(key -> !KEYS.contains(key))
                 .forEach(key -> problems.add(SettingsFile.unknownKey(key, KEYS)));
+        ValueReader<RuntimeException> reader = ValueReader.ofSettings(values, problems::add);
         return new NotifySettings(
-                SettingsFile.flag(values, "log", true, problems::add),
-                SettingsFile.flag(values, "stdout", false, problems::add),
+                reader.flag("log", true),
+                reader.flag("stdout", false),
                 new Snmp(
-                        managers(values.getOrDefault("snmp.managers", ""), problems),
+                        managers(reader.list("snmp.managers", ""), problems),
                         values.getOrDefault("snmp.community", "public"),
                         user(values, problems),
-                        SettingsFile.flag(values, "snmp.inform", false, problems::add)),
+                        reader.flag("snmp.inform", false)),
                 values.getOrDefault("dbus", ""),
                 webhook(values.getOrDefault("webhook", ""), problems),
                 values.getOrDefault("webhook.secret", ""),
                 values.getOrDefault("command", ""),
-                events(values, problems),
-                SettingsFile.flag(values, "dns.lookup", true, problems::add),
+                events(reader, problems),
+                reader.flag("dns.lookup", true),
                 problems);
     }
 
@@ -120,7 +122,7 @@ record NotifySettings(
                 && !(type == EventType.FAULT && NOTIFYD_RECEIVERS.contains(receiver));
     }
 
-    private static Map<String, Set<EventType>> events(Map<String, String> values, List<String> problems) {
+    private static Map<String, Set<EventType>> events(ValueReader<?> values, List<String> problems) {
         Set<EventType> common = types(values, "events", EnumSet.allOf(EventType.class), problems);
         Map<String, Set<EventType>> events = new HashMap<>();
         RECEIVERS.forEach(receiver -> events.put(receiver, types(values, receiver + ".events", common, problems)));
@@ -132,14 +134,14 @@ record NotifySettings(
      * are not lost.
      */
     private static Set<EventType> types(
-            Map<String, String> values, String key, Set<EventType> defaults, List<String> problems) {
+            ValueReader<?> values, String key, Set<EventType> defaults, List<String> problems) {
         List<String> labels =
                 Arrays.stream(EventType.values()).map(EventType::label).toList();
         Set<EventType> types = EnumSet.noneOf(EventType.class);
-        for (String item : values.getOrDefault(key, "").split("[\\s,]+", -1)) {
+        for (String item : values.list(key, "")) {
             if (labels.contains(item)) {
                 types.add(EventType.valueOf(item.toUpperCase(Locale.ROOT)));
-            } else if (!item.isEmpty()) {
+            } else {
                 problems.add(
                         key + " is ignored because it has \"" + item + "\", expected " + String.join(", ", labels));
                 return defaults;
@@ -148,13 +150,13 @@ record NotifySettings(
         return types.isEmpty() ? defaults : types;
     }
 
-    private static List<Manager> managers(String text, List<String> problems) {
+    private static List<Manager> managers(List<String> items, List<String> problems) {
         List<Manager> managers = new ArrayList<>();
-        for (String item : text.split("[ ,]+", -1)) {
+        for (String item : items) {
             Manager manager = manager(item);
             if (manager != null) {
                 managers.add(manager);
-            } else if (!item.isEmpty()) {
+            } else {
                 String withoutCommunity = item.replaceFirst(".*@", "...@");
                 problems.add("snmp.managers has \"" + withoutCommunity
                         + "\", expected a host, or host:port; [address]:port for IPv6");
@@ -166,7 +168,7 @@ record NotifySettings(
     private static @Nullable Manager manager(String item) {
         int colon = item.lastIndexOf(':');
         boolean isBareIpv6 = colon != item.indexOf(':') && !item.startsWith("[");
-        if (item.isEmpty() || item.contains("@")) {
+        if (item.contains("@")) {
             return null;
         }
         if (colon < 0 || isBareIpv6 || item.endsWith("]")) {

@@ -4,12 +4,11 @@ import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
-import carousel.text.value.Booleans;
+import carousel.text.value.ValueReader;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +32,9 @@ public final class ApplicationKeys {
     /** The signals that are allowed as {@code warn_signal}. */
     private static final List<String> SIGNALS =
             List.of("ABRT", "ALRM", "HUP", "INT", "KILL", "PWR", "QUIT", "TERM", "USR1", "USR2", "WINCH");
+
+    private static final Pattern SIGNAL = Pattern.compile(String.join("|", SIGNALS));
+    private static final Pattern RECOVERY = Pattern.compile("restart|quit");
 
     private static final long DEFAULT_INTERVAL_MILLIS = 2000;
     private static final long MIN_INTERVAL_MILLIS = 100;
@@ -50,11 +53,15 @@ public final class ApplicationKeys {
             "restart_max_delay", "restart_longest_pause");
 
     private final Map<String, String> keys;
+    private final ValueReader<IllegalArgumentException> values;
     private final JavaCommand java;
 
     private ApplicationKeys(Map<String, String> keys, JavaCommand java) {
         this.keys = keys;
         this.java = java;
+        values = new ValueReader<>(keys, ValueReader.Source.SECTION, (key, value, expected) -> {
+            throw new IllegalArgumentException("its " + key + " is " + value + ", expected " + expected);
+        });
     }
 
     /**
@@ -160,13 +167,13 @@ public final class ApplicationKeys {
                 environment(),
                 health,
                 interval(health),
-                number("start_timeout", 0, 0, MAX_MILLIS),
+                values.longNumber("start_timeout", 0, 0, MAX_MILLIS),
                 Recovery.valueOf(
-                        choice("recovery", "restart", "restart", "quit").toUpperCase(Locale.ROOT)),
-                flag("quorum") && !isSingleton(), // for a singleton, losing quorum is not a failure
-                flag("cmap"),
+                        values.text("recovery", "restart", RECOVERY, "restart or quit").toUpperCase(Locale.ROOT)),
+                values.flag("quorum", false) && !isSingleton(), // for a singleton, losing quorum is not a failure
+                values.flag("cmap", false),
                 signal(),
-                number("stop_timeout", Application.STOP_TIMEOUT_MILLIS, 1, MAX_MILLIS),
+                values.longNumber("stop_timeout", Application.STOP_TIMEOUT_MILLIS, 1, MAX_MILLIS),
                 restarts(),
                 hasSpare(),
                 account("user"),
@@ -191,8 +198,8 @@ public final class ApplicationKeys {
 
     private boolean isSingleton() {
         rejectOtherCase("singleton");
-        boolean isSingleton = flag("singleton");
-        if (isSingleton && flag("spare")) {
+        boolean isSingleton = values.flag("singleton", false);
+        if (isSingleton && values.flag("spare", false)) {
             throw new IllegalArgumentException(
                     "a singleton cannot have a spare, which would start without a fencing token; remove spare");
         }
@@ -209,7 +216,7 @@ public final class ApplicationKeys {
     }
 
     private boolean hasSpare() {
-        boolean hasSpare = flag("spare");
+        boolean hasSpare = values.flag("spare", false);
         if (hasSpare && keys.getOrDefault("recovery", "").equals("quit")) {
             throw new IllegalArgumentException("spare: yes has no effect with recovery: quit; remove one of them");
         }
@@ -309,7 +316,7 @@ public final class ApplicationKeys {
 
     private long interval(Health health) {
         if (!(health instanceof Health.Alive)) {
-            return number("interval", DEFAULT_INTERVAL_MILLIS, MIN_INTERVAL_MILLIS, MAX_MILLIS);
+            return values.longNumber("interval", DEFAULT_INTERVAL_MILLIS, MIN_INTERVAL_MILLIS, MAX_MILLIS);
         }
         if (keys.containsKey("interval")) {
             throw new IllegalArgumentException(
@@ -319,62 +326,22 @@ public final class ApplicationKeys {
     }
 
     private String signal() {
-        String signal = keys.getOrDefault("warn_signal", "TERM");
-        if (!SIGNALS.contains(signal)) {
-            throw new IllegalArgumentException(
-                    "its warn_signal is " + signal + ", expected one of " + String.join(", ", SIGNALS));
-        }
-        return signal;
+        return values.text("warn_signal", "TERM", SIGNAL, "one of " + String.join(", ", SIGNALS));
     }
 
     private RestartRules restarts() {
         RestartRules defaults = RestartRules.DEFAULT;
-        Set<Integer> statuses = new TreeSet<>();
-        for (String status : keys.getOrDefault("final_statuses", "").split("[ ,]+", -1)) {
-            if (!status.isEmpty()) {
-                statuses.add((int) number("final_statuses", status, 0, MAX_STATUS));
-            }
-        }
-        long delayMillis = number(nameInUse("restart_delay"), defaults.delayMillis(), 0, MAX_MILLIS);
+        Set<Integer> statuses = new TreeSet<>(values.numbers("final_statuses", 0, MAX_STATUS));
+        long delayMillis = values.longNumber(nameInUse("restart_delay"), defaults.delayMillis(), 0, MAX_MILLIS);
         return new RestartRules(
                 delayMillis,
-                number(
+                values.longNumber(
                         nameInUse("restart_max_delay"),
                         Math.max(delayMillis, defaults.maxDelayMillis()),
                         delayMillis,
                         MAX_MILLIS),
-                number("restart_settling", defaults.settlingMillis(), 0, MAX_MILLIS),
-                (int) number("restart_limit", defaults.limit(), 0, Integer.MAX_VALUE),
+                values.longNumber("restart_settling", defaults.settlingMillis(), 0, MAX_MILLIS),
+                values.number("restart_limit", defaults.limit(), 0, Integer.MAX_VALUE),
                 statuses);
-    }
-
-    private boolean flag(String key) {
-        String value = keys.getOrDefault(key, "no");
-        return Booleans.parse(value)
-                .orElseThrow(
-                        () -> new IllegalArgumentException("its " + key + " is " + value + ", expected yes or no"));
-    }
-
-    private String choice(String key, String defaultValue, String... allowed) {
-        String value = keys.getOrDefault(key, defaultValue);
-        if (!Arrays.asList(allowed).contains(value)) {
-            throw new IllegalArgumentException(
-                    "its " + key + " is " + value + ", expected " + String.join(" or ", allowed));
-        }
-        return value;
-    }
-
-    private long number(String key, long defaultValue, long min, long max) {
-        String value = keys.get(key);
-        return value == null ? defaultValue : number(key, value, min, max);
-    }
-
-    private static long number(String key, String value, long min, long max) {
-        long number = value.matches("[0-9]{1,18}") ? Long.parseLong(value) : -1;
-        if (number < min || number > max) {
-            throw new IllegalArgumentException(
-                    "its " + key + " is " + value + ", expected a number from " + min + " to " + max);
-        }
-        return number;
     }
 }

@@ -3,18 +3,18 @@ package carousel.service.satellite.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.satellite.link.LinkSockets;
-import carousel.text.value.Booleans;
+import carousel.text.value.ValueReader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The section {@code satellites} of corosync.conf, which Corosync daemons ignore. Each subsection has a unique name, and
@@ -66,7 +66,7 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSett
         List<String> problems = new ArrayList<>();
         for (String section : sections) {
             try {
-                for (Satellite satellite : read(section, new Section(SECTION + section + ".", keys))) {
+                for (Satellite satellite : read(section, reader(SECTION + section + ".", keys))) {
                     if (members.contains(satellite.nodeId())) {
                         throw new IllegalArgumentException(
                                 "nodeid " + satellite.nodeId() + " is already used by a node of the ring");
@@ -83,59 +83,46 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSett
         }
         RebalanceSettings rebalance = RebalanceSettings.OFF;
         try {
-            rebalance = readRebalance(new Section(SECTION, keys));
+            rebalance = readRebalance(reader(SECTION, keys));
         } catch (IllegalArgumentException e) {
             problems.add(SECTION + e.getMessage() + "; automatic rebalancing is off");
         }
         return new SatelliteSettings(satellites, rebalance, problems);
     }
 
-    private static RebalanceSettings readRebalance(Section section) {
-        String enabled = Objects.requireNonNullElse(section.text("rebalance"), "yes");
-        boolean isEnabled = Booleans.parse(enabled)
-                .orElseThrow(
-                        () -> new IllegalArgumentException("rebalance is \"" + enabled + "\", expected yes or no"));
+    private static RebalanceSettings readRebalance(ValueReader<IllegalArgumentException> section) {
         RebalanceSettings defaults = RebalanceSettings.DEFAULT;
         return new RebalanceSettings(
-                isEnabled,
-                section.number("rebalance_delay", defaults.delaySeconds(), RebalanceSettings.MAX_DELAY_SECONDS),
-                section.number("rebalance_rate", defaults.movesPerSecond(), Standbys.MAX_CONCURRENT_CONNECTS));
+                section.flag("rebalance", true),
+                section.number("rebalance_delay", defaults.delaySeconds(), 1, RebalanceSettings.MAX_DELAY_SECONDS),
+                section.number("rebalance_rate", defaults.movesPerSecond(), 1, Standbys.MAX_CONCURRENT_CONNECTS));
     }
 
-    private record Section(String prefix, NavigableMap<String, String> keys) {
-        @Nullable
-        String text(String key) {
-            return keys.get(prefix + key);
-        }
-
-        int number(String key, int defaultValue, int max) {
-            String text = text(key);
-            if (text == null && defaultValue > 0) {
-                return defaultValue;
-            }
-            try {
-                int number = text == null ? 0 : Integer.parseInt(text);
-                if (number >= 1 && number <= max) {
-                    return number;
-                }
-            } catch (NumberFormatException e) {
-                // reported below
-            }
-            throw new IllegalArgumentException(key + (text == null ? " is missing" : " is \"" + text + "\"")
-                    + ", expected a number from 1 to " + max);
-        }
+    /** Returns a reader for the keys under a prefix, which is left out of their names. */
+    private static ValueReader<IllegalArgumentException> reader(String prefix, NavigableMap<String, String> keys) {
+        Map<String, String> values = new HashMap<>();
+        keys.subMap(prefix, prefix + Character.MAX_VALUE)
+                .forEach((key, value) -> values.put(key.substring(prefix.length()), value));
+        return new ValueReader<>(values, ValueReader.Source.SECTION, (key, value, expected) -> {
+            throw new IllegalArgumentException(
+                    values.containsKey(key)
+                            ? ValueReader.message(key, value, expected)
+                            : key + " is missing, expected " + expected);
+        });
     }
 
-    private static List<Satellite> read(String name, Section section) {
-        int first = section.number("nodeid", 0, MAX_NUMBER);
-        int port = section.number("port", LinkSockets.PORT, MAX_NUMBER);
-        AddressRule rule = AddressRule.of(section.text("address"));
-        int count = section.number("count", rule.defaultCount(), Math.min(MAX_NUMBER, rule.maxCount()));
+    private static List<Satellite> read(String name, ValueReader<IllegalArgumentException> section) {
+        int first = section.number("nodeid", 0, 1, MAX_NUMBER);
+        int port = section.number("port", LinkSockets.PORT, 1, MAX_NUMBER);
+        AddressRule rule = AddressRule.of(section.has("address") ? section.text("address", "") : null);
+        int count = section.has("count")
+                ? section.number("count", 1, 1, Math.min(MAX_NUMBER, rule.maxCount()))
+                : rule.defaultCount();
         if (first + count - 1 > MAX_NUMBER) {
             throw new IllegalArgumentException("nodeid and count give the last satellite the id " + (first + count - 1)
                     + ", expected at most " + MAX_NUMBER);
         }
-        List<Integer> parents = parents(section.text("parents"));
+        List<Integer> parents = section.has("parents") ? parents(section.text("parents", "")) : List.of();
         Satellite.Grants grants = new Satellite.Grants(prefixes(section, "cmap_read"), prefixes(section, "cmap_write"));
         List<Satellite> satellites = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -145,9 +132,9 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSett
         return satellites;
     }
 
-    private static List<String> prefixes(Section section, String key) {
-        String text = section.text(key);
-        if (text == null || text.isBlank()) {
+    private static List<String> prefixes(ValueReader<IllegalArgumentException> section, String key) {
+        String text = section.text(key, "");
+        if (text.isBlank()) {
             return List.of();
         }
         List<String> prefixes = new ArrayList<>();
@@ -161,15 +148,13 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSett
         return List.copyOf(prefixes);
     }
 
-    private static List<Integer> parents(@Nullable String text) {
+    private static List<Integer> parents(String text) {
         List<Integer> parents = new ArrayList<>();
-        if (text != null) {
-            for (String id : text.trim().split("[ ,]+", -1)) {
-                try {
-                    parents.add(Integer.parseInt(id));
-                } catch (NumberFormatException e) {
-                    throw new IllegalArgumentException("parents is \"" + text + "\", expected node ids");
-                }
+        for (String id : text.trim().split("[ ,]+", -1)) {
+            try {
+                parents.add(Integer.parseInt(id));
+            } catch (NumberFormatException e) {
+                throw new IllegalArgumentException(ValueReader.message("parents", text, "node ids"));
             }
         }
         return List.copyOf(parents);
