@@ -1,12 +1,13 @@
 package carousel.service.notify.internal;
 
-import carousel.api.process.ChildProcesses;
 import carousel.service.notify.internal.DeliveryException.Kind;
-import java.io.File;
+import carousel.text.process.Program;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * Runs a program for each event. The event's line is the argument, and its fields are passed in the environment
@@ -14,8 +15,6 @@ import java.util.Locale;
  */
 final class CommandReceiver implements Receiver {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
-
-    private static final File DEV_NULL = new File("/dev/null");
 
     private final String program;
     private final Duration timeout;
@@ -32,28 +31,26 @@ final class CommandReceiver implements Receiver {
 
     @Override
     public void send(Notification notification) throws DeliveryException, InterruptedException {
-        Process process = start(notification);
-        if (!ChildProcesses.waitOrKill(process, timeout.toMillis())) {
+        Program.Result result = run(notification);
+        if (result.timedOut()) {
             throw new DeliveryException(
                     Kind.TIMED_OUT, "it did not exit within " + timeout.toSeconds() + " s and was killed");
         }
-        if (process.exitValue() != 0) {
-            throw new DeliveryException(Kind.FAILED, "it exited with status " + process.exitValue());
+        if (!result.succeeded()) {
+            throw new DeliveryException(Kind.FAILED, "it exited with status " + result.status());
         }
     }
 
-    private Process start(Notification notification) throws DeliveryException {
+    private Program.Result run(Notification notification) throws DeliveryException, InterruptedException {
+        Map<String, String> variables = new HashMap<>();
+        notification
+                .fields()
+                .forEach((name, value) -> variables.put("CAROUSEL_" + name.toUpperCase(Locale.ROOT), value.toString()));
         try {
-            ProcessBuilder builder = ChildProcesses.builder(
-                            List.of(program, notification.event().line()))
-                    .redirectInput(DEV_NULL)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD);
-            notification
-                    .fields()
-                    .forEach((name, value) ->
-                            builder.environment().put("CAROUSEL_" + name.toUpperCase(Locale.ROOT), value.toString()));
-            return builder.start();
+            return Program.of(List.of(program, notification.event().line()))
+                    .environment(variables)
+                    .discardOutput()
+                    .run(timeout);
         } catch (IOException e) {
             // Hide arguments that were mistakenly put in the command setting: they may contain a secret.
             String reason = String.valueOf(e.getMessage()).replace(program, program.replaceFirst("(?s)\\s.*", " ..."));

@@ -1,10 +1,11 @@
 package carousel.service.sam.internal.host;
 
-import carousel.api.process.ChildProcesses;
+import carousel.text.process.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -33,25 +34,24 @@ public record Account(String name, int userId, int groupId, String home, String 
 
     private static String[] lookUp(String database, String kind, String key, int fieldCount) throws IOException {
         String subject = "its " + kind + " " + key;
-        Process getent = ChildProcesses.builder(List.of("getent", database, key))
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        Program.Result getent;
         try {
-            if (!ChildProcesses.waitOrKill(getent, LOOKUP_TIMEOUT_MILLIS)) {
-                throw new IOException(subject + " was not found within " + LOOKUP_TIMEOUT_MILLIS + " ms");
-            }
+            getent = Program.of(List.of("getent", database, key))
+                    .discardErrors()
+                    .run(Duration.ofMillis(LOOKUP_TIMEOUT_MILLIS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the lookup of " + subject + " was interrupted", e);
         }
-        String[] fields = new String(getent.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                .strip()
-                .split(":", -1);
+        if (getent.timedOut()) {
+            throw new IOException(subject + " was not found within " + LOOKUP_TIMEOUT_MILLIS + " ms");
+        }
+        String[] fields = getent.output().strip().split(":", -1);
         // Compare the result with the key, because getent truncates a number: 4294967296 would be root.
         if (fields.length == fieldCount && (!key.matches("[0-9]+") || key.equals(fields[2]))) {
             return fields;
         }
-        int status = getent.exitValue();
+        int status = getent.status();
         throw new IOException(subject
                 + (status == 0 || status == NOT_FOUND_STATUS
                         ? " does not exist on this node"

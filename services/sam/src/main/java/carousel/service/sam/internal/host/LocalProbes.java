@@ -1,11 +1,12 @@
 package carousel.service.sam.internal.host;
 
-import carousel.api.process.ChildProcesses;
 import carousel.api.process.DaemonThreads;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
+import carousel.text.process.Program;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -57,10 +58,10 @@ public final class LocalProbes implements Probes, AutoCloseable {
 
     private static boolean succeeds(ProcessBuilder command, int timeoutMillis)
             throws IOException, InterruptedException {
-        Process process = command.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        return ChildProcesses.waitOrKill(process, timeoutMillis) && process.exitValue() == 0;
+        return Program.of(command)
+                .discardOutput()
+                .run(Duration.ofMillis(timeoutMillis))
+                .succeeded();
     }
 
     private static boolean respondsWithSuccess(Health.Address address, int timeoutMillis) throws IOException {
