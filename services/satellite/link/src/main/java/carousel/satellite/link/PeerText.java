@@ -1,5 +1,7 @@
 package carousel.satellite.link;
 
+import carousel.text.Printable;
+
 /** Makes text from another machine safe for the log. */
 public final class PeerText {
     private static final int MAX_CHARACTERS = 500;
@@ -8,7 +10,6 @@ public final class PeerText {
 
     /** Truncates the text and replaces the control characters, with which a peer could forge log lines. */
     public static String printable(String text) {
-        String bounded = text.length() > MAX_CHARACTERS ? text.substring(0, MAX_CHARACTERS) + "..." : text;
-        return bounded.replaceAll("\\p{Cc}", "?");
+        return Printable.masked(text, MAX_CHARACTERS);
     }
 }

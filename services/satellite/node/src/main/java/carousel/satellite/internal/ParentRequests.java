@@ -8,7 +8,6 @@ import carousel.satellite.link.Call;
 import carousel.satellite.link.Result;
 import carousel.text.log.Futures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -76,8 +75,7 @@ record ParentRequests(EventLoop loop, ParentLink parent) {
 
     /** Returns whether a request failed with this status. */
     static boolean hasStatus(Throwable failure, CorosyncStatus status) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof CorosyncException error && error.status() == status;
+        return Futures.cause(failure) instanceof CorosyncException error && error.status() == status;
     }
 
     /** Returns a future with the request's result, or with {@code substitute} if the satellite has no parent. */

@@ -18,7 +18,6 @@ import carousel.text.listeners.OrderedListeners;
 import carousel.text.log.Futures;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -203,7 +202,7 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
                 LOG.warn(
                         "Cannot track \"{}\" on the parent, so a client may miss changes: {}",
                         tracked.call().key(),
-                        Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+                        Futures.cause(failure).getMessage());
             }
         });
     }

@@ -24,7 +24,6 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -126,8 +125,7 @@ final class SatelliteRequestHandler {
     }
 
     private static Result errorResult(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Futures.cause(failure);
         return new Result.Failed(
                 cause instanceof CorosyncException error ? error.status() : CorosyncStatus.LIBRARY,
                 cause.getMessage() == null ? cause.toString() : cause.getMessage());

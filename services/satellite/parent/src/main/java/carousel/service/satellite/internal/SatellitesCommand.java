@@ -6,12 +6,11 @@ import carousel.api.satellite.SatelliteStatus;
 import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.log.Futures;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.Descriptor;
 import org.osgi.service.component.annotations.Activate;
@@ -114,15 +113,13 @@ public final class SatellitesCommand {
     }
 
     private static <T> T await(CompletableFuture<T> result) throws CommandFailure, InterruptedException {
-        try {
-            return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw new CommandFailure(
-                    e.getCause() instanceof CorosyncException failure
-                            ? String.valueOf(failure.getMessage())
-                            : "The command failed: " + e.getCause());
-        } catch (TimeoutException e) {
-            throw new CommandFailure("The node did not respond within " + TIMEOUT_SECONDS + " s.");
-        }
+        return Futures.await(
+                result,
+                Duration.ofSeconds(TIMEOUT_SECONDS),
+                cause -> new CommandFailure(
+                        cause instanceof CorosyncException
+                                ? String.valueOf(cause.getMessage())
+                                : "The command failed: " + cause),
+                () -> new CommandFailure("The node did not respond within " + TIMEOUT_SECONDS + " s."));
     }
 }
