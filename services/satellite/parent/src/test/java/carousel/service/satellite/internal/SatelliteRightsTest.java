@@ -11,6 +11,7 @@ import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
+import carousel.itest.doubles.FakeCmap;
 import carousel.itest.doubles.ManualLoop;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
@@ -32,7 +33,7 @@ class SatelliteRightsTest {
     private static final Satellite.Grants EVERYTHING = new Satellite.Grants(List.of(""), List.of(""));
 
     private final ManualLoop loop = new ManualLoop();
-    private final StoredCmap cmap = new StoredCmap();
+    private final FakeCmap cmap = new FakeCmap();
     private final List<Frame> sent = new ArrayList<>();
     private final SatelliteRequestHandler restricted = satellite(false, Satellite.Grants.NONE);
 
@@ -87,6 +88,7 @@ class SatelliteRightsTest {
 
     /** Returns whether a tracker of all keys reports the key. */
     private boolean isTracked(SatelliteRequestHandler answers, String key) {
+        cmap.icmap.remove(key);
         assertEquals(new Result.Done(), request(answers, new Call.Track(7, ICMAP, "", true, ADDED)));
         sent.clear();
         cmap.set(ICMAP, key, VALUE).join();
@@ -174,8 +176,8 @@ class SatelliteRightsTest {
 
     @Test
     void statisticsNeedAGrant() {
-        cmap.keys.put("stats.srp.mcast_tx", VALUE);
-        cmap.keys.put("stats.ipcs.global.active", VALUE);
+        cmap.stats.put("stats.srp.mcast_tx", VALUE);
+        cmap.stats.put("stats.ipcs.global.active", VALUE);
         assertFails(CorosyncStatus.ACCESS, restricted, new Call.Entries(STATS, ""));
         assertFails(CorosyncStatus.ACCESS, restricted, new Call.Track(1, STATS, "", true, ADDED));
         SatelliteRequestHandler granted = satellite(false, new Satellite.Grants(List.of("stats.srp."), List.of()));
@@ -236,7 +238,7 @@ class SatelliteRightsTest {
         assertEquals(List.of(), sent, "answers are sent on the loop");
         loop.run();
         assertEquals(SatelliteRights.MAX_OWN_KEYS + 1, sent.size());
-        assertEquals(SatelliteRights.MAX_OWN_KEYS, cmap.keys.size());
+        assertEquals(SatelliteRights.MAX_OWN_KEYS, cmap.icmap.size());
         assertFails(CorosyncStatus.TOO_BIG, restricted, new Call.Put(ICMAP, "satellite.1001.new", VALUE));
         assertWritable(restricted, "satellite.1001.0");
         assertWritable(restricted, "satellite.1001.new");
