@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -341,6 +342,19 @@ class PlacementTest {
         cluster.hasQuorumProvider = false;
         settle(1);
         assertOwners();
+    }
+
+    @Test
+    void keepsTheReportFormatOfRelease030() throws IOException {
+        ByteBuffer released = ByteBuffer.wrap(HexFormat.of().parseHex("010000000000000009010001000477c3a9620004425553590000000000000008"
+                + "0100000000000000070000000000000000060001ffffffff0000000000000005"));
+        Report report = new Report(
+                9,
+                true,
+                Map.of("wéb", new Report.Entry(Availability.BUSY, 8, true, 7, false, 6)),
+                Set.of(new Report.Claim(-1, 5)));
+        assertEquals(report, Report.decode(released));
+        assertEquals(released, report.encode());
     }
 
     @Test
