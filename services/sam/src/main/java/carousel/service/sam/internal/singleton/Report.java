@@ -1,11 +1,9 @@
 package carousel.service.sam.internal.singleton;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,73 +55,66 @@ record Report(long highestToken, boolean isLeaving, Map<String, Entry> entries, 
     }
 
     ByteBuffer encode() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
-            out.writeLong(highestToken);
-            out.writeBoolean(isLeaving);
-            out.writeShort(entries.size());
-            for (Map.Entry<String, Entry> named : entries.entrySet()) {
-                Entry entry = named.getValue();
-                out.writeUTF(named.getKey());
-                out.writeUTF(entry.availability().name());
-                out.writeLong(entry.claimToken());
-                out.writeBoolean(entry.isStarted());
-                out.writeLong(entry.newestToken());
-                out.writeBoolean(entry.isIncumbent());
-                out.writeLong(entry.crashLoopToken());
-            }
-            out.writeShort(acknowledged.size());
-            for (Claim claim : acknowledged) {
-                out.writeInt(claim.nodeId());
-                out.writeLong(claim.token());
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return ByteBuffer.wrap(bytes.toByteArray());
+        Encoder out = new Encoder().putByte(VERSION).putLong(highestToken).putBoolean(isLeaving);
+        out.putShort(entries.size());
+        entries.forEach((name, entry) -> out.putUtf(name)
+                .putUtf(entry.availability().name())
+                .putLong(entry.claimToken())
+                .putBoolean(entry.isStarted())
+                .putLong(entry.newestToken())
+                .putBoolean(entry.isIncumbent())
+                .putLong(entry.crashLoopToken()));
+        out.putShort(acknowledged.size());
+        acknowledged.forEach(claim -> out.putInt(claim.nodeId()).putLong(claim.token()));
+        return out.toBuffer();
     }
 
     /** Decodes a message. Ignores trailing bytes, so that a later release can append fields. */
     static Report decode(ByteBuffer message) throws IOException {
-        byte[] bytes = new byte[message.remaining()];
-        message.duplicate().get(bytes);
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-        int version = in.readUnsignedByte();
+        try {
+            return read(new Decoder(message));
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new IOException("it is truncated or contains invalid text", e);
+        }
+    }
+
+    private static Report read(Decoder in) throws IOException {
+        int version = in.getUnsignedByte();
         if (version != VERSION) {
             throw new IOException("its format version is " + version + ", expected " + VERSION);
         }
         long highestToken = token(in, FencingTokens.MAX_TOKEN);
-        boolean isLeaving = in.readBoolean();
+        boolean isLeaving = in.getBoolean();
         Map<String, Entry> entries = new HashMap<>();
-        for (int left = in.readUnsignedShort(); left > 0; left--) {
+        for (int left = in.getUnsignedShort(); left > 0; left--) {
             entries.put(
-                    in.readUTF(),
+                    in.getUtf(),
                     new Entry(
                             availability(in),
                             token(in, highestToken),
-                            in.readBoolean(),
+                            in.getBoolean(),
                             token(in, highestToken),
-                            in.readBoolean(),
+                            in.getBoolean(),
                             token(in, highestToken)));
         }
         Set<Claim> acknowledged = new HashSet<>();
-        for (int left = in.readUnsignedShort(); left > 0; left--) {
-            acknowledged.add(new Claim(in.readInt(), token(in, highestToken)));
+        for (int left = in.getUnsignedShort(); left > 0; left--) {
+            acknowledged.add(new Claim(in.getInt(), token(in, highestToken)));
         }
         return new Report(highestToken, isLeaving, entries, acknowledged);
     }
 
-    private static Availability availability(DataInputStream in) throws IOException {
+    private static Availability availability(Decoder in) throws IOException {
+        String name = in.getUtf();
         try {
-            return Availability.valueOf(in.readUTF());
+            return Availability.valueOf(name);
         } catch (IllegalArgumentException e) {
             throw new IOException("it has an unknown application state", e);
         }
     }
 
-    private static long token(DataInputStream in, long max) throws IOException {
-        long token = in.readLong();
+    private static long token(Decoder in, long max) throws IOException {
+        long token = in.getLong();
         if (token < 0 || token > max) {
             throw new IOException("it has the token " + token + ", expected 0 to " + max);
         }

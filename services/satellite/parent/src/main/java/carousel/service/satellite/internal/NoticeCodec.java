@@ -2,12 +2,9 @@ package carousel.service.satellite.internal;
 
 import carousel.api.satellite.SatelliteStatus.State;
 import carousel.satellite.link.PeerText;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,51 +44,42 @@ final class NoticeCodec {
     }
 
     static ByteBuffer encode(Notice notice) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.write(PREFIX);
-            out.writeByte(VERSION);
-            writeBody(out, notice);
-            out.write(new byte[Math.floorMod(PREFIX.length - out.size(), Integer.BYTES)]);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return ByteBuffer.wrap(bytes.toByteArray());
+        Encoder out = new Encoder().putRaw(PREFIX).putByte(VERSION);
+        writeBody(out, notice);
+        return out.putRaw(new byte[Math.floorMod(PREFIX.length - out.size(), Integer.BYTES)])
+                .toBuffer();
     }
 
-    private static void writeBody(DataOutputStream out, Notice notice) throws IOException {
+    private static void writeBody(Encoder out, Notice notice) {
         if (notice instanceof Notice.Report report) {
-            out.writeByte(REPORT);
-            out.writeBoolean(report.isEnabled());
-            out.writeBoolean(report.isReady());
+            out.putByte(REPORT);
+            out.putBoolean(report.isEnabled());
+            out.putBoolean(report.isReady());
             writeIds(out, report.departures().keySet());
             for (int count : report.departures().values()) {
-                out.writeInt(count);
+                out.putInt(count);
             }
             writeIds(out, report.pinned());
         } else if (notice instanceof Notice.Take take) {
-            out.writeByte(TAKE);
+            out.putByte(TAKE);
             writeIds(out, take.satellites());
         } else if (notice instanceof Notice.Unpin unpin) {
-            out.writeByte(UNPIN);
-            out.writeInt(unpin.satellite());
+            out.putByte(UNPIN);
+            out.putInt(unpin.satellite());
         } else if (notice instanceof Notice.Outcomes outcomes) {
-            out.writeByte(OUTCOMES);
+            out.putByte(OUTCOMES);
             writeIds(out, outcomes.bySatellite().keySet());
             for (Notice.Outcome outcome : outcomes.bySatellite().values()) {
                 Instant expiry = outcome.certificateExpiry();
-                out.writeByte(STATES.indexOf(outcome.state()));
-                out.writeUTF(outcome.reason());
-                out.writeLong(expiry == null ? 0 : expiry.toEpochMilli());
+                out.putByte(STATES.indexOf(outcome.state()));
+                out.putUtf(outcome.reason());
+                out.putLong(expiry == null ? 0 : expiry.toEpochMilli());
             }
         }
     }
 
-    private static void writeIds(DataOutputStream out, Collection<Integer> ids) throws IOException {
-        out.writeInt(ids.size());
-        for (int id : ids) {
-            out.writeInt(id);
-        }
+    private static void writeIds(Encoder out, Collection<Integer> ids) {
+        out.putList(ids, (id, list) -> list.putInt(id));
     }
 
     /**
@@ -102,57 +90,56 @@ final class NoticeCodec {
      * @throws IllegalArgumentException if the message is malformed
      */
     static @Nullable Notice decode(ByteBuffer message) {
-        byte[] body = new byte[message.remaining() - PREFIX.length];
-        message.get(message.position() + PREFIX.length, body);
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(body))) {
-            if (in.readUnsignedByte() != VERSION) {
+        Decoder in = new Decoder(message.duplicate().position(message.position() + PREFIX.length));
+        try {
+            if (in.getUnsignedByte() != VERSION) {
                 return null;
             }
-            return switch (in.readUnsignedByte()) {
+            return switch (in.getUnsignedByte()) {
                 case REPORT -> readReport(in);
                 case TAKE -> new Notice.Take(readIds(in));
-                case UNPIN -> new Notice.Unpin(in.readInt());
+                case UNPIN -> new Notice.Unpin(in.getInt());
                 case OUTCOMES -> readOutcomes(in);
                 default -> null;
             };
-        } catch (IOException e) {
-            throw new IllegalArgumentException("the notice is truncated or contains invalid text", e);
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("the notice is truncated", e);
         }
     }
 
-    private static Notice readReport(DataInputStream in) throws IOException {
-        boolean isEnabled = in.readBoolean();
-        boolean isReady = in.readBoolean();
+    private static Notice readReport(Decoder in) {
+        boolean isEnabled = in.getBoolean();
+        boolean isReady = in.getBoolean();
         Map<Integer, Integer> departures = new TreeMap<>();
         for (int parent : readIds(in)) {
-            departures.put(parent, in.readInt());
+            departures.put(parent, in.getInt());
         }
         return new Notice.Report(isEnabled, isReady, departures, new TreeSet<>(readIds(in)));
     }
 
-    private static Notice readOutcomes(DataInputStream in) throws IOException {
+    private static Notice readOutcomes(Decoder in) {
         Map<Integer, Notice.Outcome> outcomes = new TreeMap<>();
         for (int satellite : readIds(in)) {
-            int state = in.readUnsignedByte();
+            int state = in.getUnsignedByte();
             if (state >= STATES.size()) {
                 throw new IllegalArgumentException("unknown satellite state " + state);
             }
-            String reason = PeerText.printable(in.readUTF());
-            long expiryMillis = in.readLong();
+            String reason = PeerText.printable(in.getUtf());
+            long expiryMillis = in.getLong();
             Instant expiry = expiryMillis > 0 ? Instant.ofEpochMilli(expiryMillis) : null;
             outcomes.put(satellite, new Notice.Outcome(STATES.get(state), reason, expiry));
         }
         return new Notice.Outcomes(outcomes);
     }
 
-    private static List<Integer> readIds(DataInputStream in) throws IOException {
-        int count = in.readInt();
+    private static List<Integer> readIds(Decoder in) {
+        int count = in.getInt();
         if (count < 0 || count > MAX_ENTRIES) {
             throw new IllegalArgumentException("a list has " + count + " entries, expected at most " + MAX_ENTRIES);
         }
         List<Integer> ids = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            ids.add(in.readInt());
+            ids.add(in.getInt());
         }
         return ids;
     }
