@@ -3,10 +3,7 @@ package carousel.service.sam.internal;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.Cpg;
-import carousel.api.cpg.CpgSession;
-import carousel.api.cpg.GroupChange;
-import carousel.api.cpg.GroupListener;
-import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.InternalGroup;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
@@ -14,6 +11,7 @@ import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
+import carousel.itest.doubles.SimulatedGroup;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.LocalHost;
@@ -21,9 +19,6 @@ import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.singleton.NodeLease;
 import carousel.service.sam.internal.singleton.PlacementSettings;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +29,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -45,11 +41,6 @@ final class RealSupervision {
     private final Path directory;
     private final AtomicLong highestToken = new AtomicLong();
     private final NodeLease lease = new NodeLease(System::nanoTime);
-    private final Cpg cpg = proxy(
-            Cpg.class,
-            (self, method, arguments) -> method.getName().equals("join")
-                    ? join((GroupListener) arguments[1], (Executor) arguments[2])
-                    : (Object) false);
     private volatile boolean isQuorate = true;
     private volatile long ringSequence = 4;
     private SupervisorLoop loop;
@@ -62,6 +53,7 @@ final class RealSupervision {
     }
 
     private Supervision open(SupervisorLoop on, List<Handover> handovers) throws IOException {
+        Cpg cpg = newCpg();
         NodeServices services = new NodeServices(
                 () -> null,
                 () -> new QuorumState(true, isQuorate, new RingId(1, ringSequence), List.of(1)),
@@ -76,21 +68,14 @@ final class RealSupervision {
         return opened;
     }
 
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-    }
-
-    private static CpgSession join(GroupListener listener, Executor executor) {
-        GroupMember member = new GroupMember(1, 1 << 30);
-        GroupMember silentClient = new GroupMember(2, 4711);
-        executor.execute(() ->
-                listener.membershipChanged(new GroupChange("", List.of(member, silentClient), List.of(), List.of())));
-        return proxy(CpgSession.class, (self, method, arguments) -> {
-            if (method.getName().equals("send")) {
-                executor.execute(() -> listener.delivered(member, (ByteBuffer) arguments[0]));
-            }
-            return true;
-        });
+    /** Returns the service of node 1. The group has a silent client, on a node that cannot mark it as an observer. */
+    private static Cpg newCpg() {
+        SimulatedGroup group = new SimulatedGroup(1, 2);
+        group.markAsOldRelease(2);
+        group.cpg(2, 4711).join(InternalGroup.SUPERVISORS.groupName(), (sender, message) -> {});
+        group.settle();
+        group.runOn(new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>()));
+        return group.cpg(1, 1 << 30);
     }
 
     void setQuorate(boolean next) {

@@ -109,7 +109,7 @@ class PlacementTest {
         for (int step = 0; step < 40; step++) {
             SimulatedCluster.Node node = cluster.node(1 + random.nextInt(size));
             String name = NAMES.get(random.nextInt(NAMES.size()));
-            switch (random.nextInt(12)) {
+            switch (random.nextInt(15)) {
                 case 0, 1 -> cluster.partition(random.ints(size, 1, 3).toArray());
                 case 2 -> cluster.partition(random.ints(size, 0, 3).toArray());
                 case 3 -> cluster.partition(whole);
@@ -118,6 +118,11 @@ class PlacementTest {
                 case 6 -> node.exit(name, random.nextBoolean() ? LocalState.ABSENT : null);
                 case 7 -> cluster.owners(name).forEach(id -> cluster.node(id).exit(name, CRASH_LOOP));
                 case 8 -> freezeOwner(name, size, random);
+                case 9 -> node.endSession();
+                case 10, 11 -> { // a partition while claims and acknowledgements are in flight
+                    cluster.owners(name).forEach(id -> cluster.node(id).exit(name, CRASH_LOOP));
+                    cluster.partition(random.ints(size, 1, 3).toArray());
+                }
                 default -> node.exit(name, READY);
             }
             cluster.advance(random.nextInt(random.nextBoolean() ? 60 : 15_000));
@@ -256,6 +261,21 @@ class PlacementTest {
         settle(1, 1, 1);
         exit(2, READY);
         assertOwners(2);
+    }
+
+    @Test
+    void ownerStopsWhenItsSessionEndsAndRunsTheApplicationAgainAfterRejoining() {
+        start(3);
+        exit(2, LocalState.ABSENT);
+        exit(3, LocalState.ABSENT);
+        cluster.node(1).endSession();
+        assertEquals(List.of(1), cluster.owners("web"));
+        for (int millis = 0; !cluster.owners("web").isEmpty(); millis++) {
+            assertTrue(millis < InstanceLease.STOP_MILLIS + 50, "The instance is still running");
+            cluster.advance(1);
+        }
+        cluster.advance(SETTLE_MILLIS);
+        assertOwners(1);
     }
 
     @Test

@@ -3,6 +3,10 @@ package carousel.service.sam.internal.singleton;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.cpg.Cpg;
+import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.InternalGroupChange;
+import carousel.api.cpg.InternalGroupListener;
 import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.QuorumState;
 import carousel.api.totem.FailoverTimes;
@@ -10,13 +14,14 @@ import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
+import carousel.itest.doubles.SimulatedGroup;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -29,9 +34,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs real placements in virtual time, and checks at each start that no other instance runs and that the token has
- * risen. Each side of a partition keeps its old quorum for a while and delivers only its own messages meanwhile. Events
- * reach each node with their own delays, and applications use any part of their stop timeout.
+ * Runs real placements on a {@link SimulatedGroup} in virtual time, and checks at each start that no other instance runs
+ * and that the token has risen. Each side of a partition receives its own last messages, and keeps its old quorum and
+ * group for a while. Events reach each node with their own delays, and applications use any part of their stop timeout.
  *
  * <p>With leases, a quorate ring forms only after the leases of the other nodes have ended, and a guard kills each
  * instance at the end of its stop time.
@@ -43,11 +48,19 @@ final class SimulatedCluster {
     static final int RENEWAL_MILLIS = 600;
     static final int SETTLE_MILLIS = 30_000;
 
+    private static final int SERVICE_PROCESS_ID = 1 << 30;
+
     private final ManualLoop loop = new ManualLoop();
     private final Random random;
     private final SortedMap<Integer, Node> nodes = new TreeMap<>();
     private final Map<String, Long> lastTokens = new HashMap<>();
+    private final SimulatedGroup group;
     private int pendingRings;
+
+    /** Runs the group's steps. They take no time, except just before a partition, when they wait in this queue. */
+    private final Queue<Runnable> groupSteps = new ArrayDeque<>();
+
+    private boolean isCongested;
 
     /** The skew that the nodes assume. A test lowers it to show that the checks can fail. */
     long assumedSkewMillis = SKEW_MILLIS;
@@ -64,7 +77,16 @@ final class SimulatedCluster {
     /** Creates a cluster whose nodes are down. Two nodes use {@code two_node}. */
     SimulatedCluster(int size, Random random) {
         this.random = random;
+        group = new SimulatedGroup(random.nextLong(), size);
+        group.runOn(step -> {
+            if (isCongested) {
+                groupSteps.add(step);
+            } else {
+                loop.execute(step);
+            }
+        });
         IntStream.rangeClosed(1, size).forEach(id -> nodes.put(id, new Node(id)));
+        nodes.keySet().forEach(group::crash);
         renewLeases();
     }
 
@@ -117,6 +139,17 @@ final class SimulatedCluster {
         while (pendingRings > 0) {
             advance(100);
         }
+        congest();
+        nodes.values().stream()
+                .filter(node -> node.side != 0 && sides[node.id - 1] == 0)
+                .forEach(node -> group.crash(node.id));
+        // A frozen node is cut off from all others.
+        group.change(nodes.values().stream()
+                .collect(Collectors.groupingBy(
+                        node -> node.isFrozen ? -node.id : sides[node.id - 1],
+                        TreeMap::new,
+                        Collectors.mapping(node -> node.id, Collectors.toSet())))
+                .values());
         nodes.values().forEach(node -> node.moveTo(sides[node.id - 1]));
         IntStream.of(sides).filter(side -> side != 0).distinct().forEach(side -> {
             pendingRings++;
@@ -130,6 +163,18 @@ final class SimulatedCluster {
                 within(SKEW_MILLIS, () -> formRing(side));
             }
         });
+    }
+
+    /** Slows the group down for a moment, so that messages are in flight when the network changes. */
+    private void congest() {
+        isCongested = true;
+        for (int rounds = random.nextInt(8); rounds > 0; rounds--) {
+            advance(random.nextInt(30));
+            group.steps(random.nextInt(12 * nodes.size()));
+        }
+        isCongested = false;
+        groupSteps.forEach(loop::execute);
+        groupSteps.clear();
     }
 
     private void formRing(int side) {
@@ -149,21 +194,22 @@ final class SimulatedCluster {
             node.quorum = new QuorumState(hasQuorumProvider, isQuorate, new RingId(ids.get(0), sequence), ids);
         }
         ring.forEach(Node::ringFormed);
-        Set<Integer> group =
-                ring.stream().filter(node -> node.isJoined).map(node -> node.id).collect(Collectors.toSet());
-        ring.stream().filter(node -> node.isJoined).forEach(node -> node.see(group));
     }
+
+    /** A callback of the group that has yet to reach a supervisor. */
+    private record Event(boolean changesGroup, Runnable callback) {}
 
     /** A machine with its supervisor. */
     final class Node {
         private final int id;
         private final Map<String, Long> instances = new TreeMap<>();
         private final Map<String, LocalState> states = new TreeMap<>();
-        private final Queue<Runnable> inbox = new ArrayDeque<>();
+        private final Queue<Event> inbox = new ArrayDeque<>();
         private final AtomicLong highestToken = new AtomicLong();
         private final NodeLease lease = new NodeLease(loop::nanoTime);
+        private final Cpg cpg = delayedCpg();
         private QuorumState quorum = QuorumState.UNDECIDED;
-        private Set<Integer> group = Set.of();
+        private boolean isFormingRing;
         private @Nullable Supervisor supervisor;
         private boolean isFrozen;
         private long storedToken;
@@ -173,7 +219,6 @@ final class SimulatedCluster {
         boolean hasDisk = true;
 
         private int side;
-        private boolean isJoined;
 
         Node(int id) {
             this.id = id;
@@ -195,6 +240,10 @@ final class SimulatedCluster {
             boolean keepsLease = quorum.quorate() && before.isRequired() && !before.hasEnded(loop.nanoTime());
             setLease(times(), quorum.quorate() ? LEASE_MILLIS : 0, keepsLease);
             within(500, () -> placement().checkQuorum());
+            isFormingRing = false;
+            for (int i = 0; i < inbox.size(); i++) {
+                within(30, this::handleEvent);
+            }
         }
 
         private void renewLease() {
@@ -228,57 +277,84 @@ final class SimulatedCluster {
                 lease.update(Lease.NOT_REQUIRED);
                 quorum = QuorumState.UNDECIDED;
                 highestToken.set(0);
-                group = Set.of();
-                isJoined = next != 0;
                 replaceSupervisor();
             }
+            boolean isBooting = side == 0 && next != 0;
             side = next;
+            isFormingRing = true;
+            if (isBooting) {
+                group.restart(id);
+                setJoined(true);
+            }
         }
 
         private void replaceSupervisor() {
             instances.clear();
             inbox.clear();
+            Supervisor previous = supervisor;
             supervisor = new Supervisor(this);
+            if (previous != null) {
+                previous.membership.use(null);
+            }
             placement().localChanged(states, Set.of());
         }
 
-        private List<Node> reachable() {
-            return nodes.values().stream()
-                    .filter(other -> other.isJoined
-                            && !other.isFrozen
-                            && other.side == side
-                            && !quorum.members().isEmpty()
-                            && other.quorum.equals(quorum))
-                    .toList();
+        /** Returns the node's cpg service, whose callbacks pass through the inbox. */
+        private Cpg delayedCpg() {
+            return (Cpg) Proxy.newProxyInstance(
+                    Cpg.class.getClassLoader(), new Class<?>[] {Cpg.class}, (self, method, arguments) -> {
+                        if (method.getName().equals("equals")) {
+                            return arguments[0] == self;
+                        }
+                        return group.cpg(id, SERVICE_PROCESS_ID)
+                                .join((String) arguments[0], delayed((InternalGroupListener) arguments[1]));
+                    });
         }
 
-        private void post(Runnable event) {
+        private InternalGroupListener delayed(InternalGroupListener listener) {
+            return new InternalGroupListener() {
+                @Override
+                public void delivered(GroupMember sender, ByteBuffer message) {
+                    post(new Event(false, () -> listener.delivered(sender, message)));
+                }
+
+                @Override
+                public void groupChanged(InternalGroupChange change) {
+                    post(new Event(true, () -> listener.groupChanged(change)));
+                }
+
+                @Override
+                public void sessionEnded(String reason) {
+                    // The backlog is discarded, and the call does not wait for a ring.
+                    inbox.clear();
+                    post(new Event(false, () -> listener.sessionEnded(reason)));
+                }
+            };
+        }
+
+        private void post(Event event) {
             inbox.add(event);
-            within(30, () -> Optional.ofNullable(inbox.poll()).ifPresent(Runnable::run));
+            within(30, this::handleEvent);
         }
 
-        private void see(Set<Integer> now) {
-            Set<Integer> joined = new HashSet<>(now);
-            joined.removeAll(group);
-            group = now;
-            post(() -> placement().groupChanged(now, joined));
+        /** The group changes at the moment of a partition, but a node learns of that only with its next ring. */
+        private void handleEvent() {
+            Event next = inbox.peek();
+            if (next != null && !isFrozen && !(next.changesGroup() && isFormingRing)) {
+                inbox.remove().callback().run();
+            }
         }
 
         /** Starts or stops the cpg bundle. */
         void setJoined(boolean next) {
-            if (side == 0 || isJoined == next) {
-                return;
+            if (side != 0) {
+                Objects.requireNonNull(supervisor).membership.use(next ? cpg : null);
             }
-            isJoined = next;
-            Set<Integer> now = new HashSet<>();
-            reachable().forEach(other -> now.addAll(other.group));
-            if (next) {
-                now.add(id);
-            } else {
-                now.remove(id);
-                see(Set.of());
-            }
-            reachable().forEach(other -> other.see(now));
+        }
+
+        /** Ends the supervisor's session, as the cpg service does if its backlog is too large. */
+        void endSession() {
+            group.endSessions(id, "the backlog is too large");
         }
 
         /** Hands the singletons over, as at a clean stop. */
@@ -311,6 +387,7 @@ final class SimulatedCluster {
     private final class Supervisor implements Placement.Actions {
         private final Node node;
         private final Placement placement;
+        private final PlacementGroup membership;
         private final Map<String, Permit> permits = new HashMap<>();
 
         Supervisor(Node node) {
@@ -325,6 +402,7 @@ final class SimulatedCluster {
                             node.storedToken,
                             () -> epochSeconds * 1000 + TimeUnit.NANOSECONDS.toMillis(loop.nanoTime())),
                     this);
+            membership = new PlacementGroup(loop, placement);
         }
 
         private boolean isActive() {
@@ -333,9 +411,8 @@ final class SimulatedCluster {
 
         @Override
         public void send(Report report) {
-            if (isActive() && node.isJoined) {
-                node.reachable()
-                        .forEach(other -> other.post(() -> other.placement().delivered(node.id, report)));
+            if (isActive()) {
+                membership.send(report);
             }
         }
 
