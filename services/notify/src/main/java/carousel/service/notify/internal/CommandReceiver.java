@@ -13,7 +13,7 @@ import java.util.Map;
  * Runs a program for each event. The event's line is the argument, and its fields are passed in the environment
  * variables {@code CAROUSEL_*}.
  */
-final class CommandReceiver implements Receiver {
+final class CommandReceiver implements NotificationReceiver {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     private final String program;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Sends the D-Bus signals of {@code corosync-notifyd}. Link changes have their own signal name, whereas {@code
  * corosync-notifyd} sends them as quorum changes.
  */
-final class DbusReceiver implements Receiver {
+final class DbusReceiver implements NotificationReceiver {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final String NAME = "org.corosync";
     private static final String PATH = "/org/corosync";

@@ -5,7 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes events to the node's log. */
-final class LogReceiver implements Receiver {
+final class LogReceiver implements NotificationReceiver {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
 
     @Override

@@ -51,7 +51,7 @@ public final class NotifyComponent {
     private static final Map<String, AtomicLong> SEQUENCES = new ConcurrentHashMap<>();
 
     /** @param kind the name of the receiver in the settings */
-    private record Subscription(String kind, Outbox outbox) {}
+    private record Subscription(String kind, DeliveryQueue outbox) {}
 
     private final NotifySettings settings;
     private final Node node;
@@ -113,10 +113,10 @@ public final class NotifyComponent {
         LocalNode local = new LocalNode(hostName(), configuration.local().nodeId());
         subscribeReceivers(local);
         List<Subscription> all = List.copyOf(subscriptions);
-        HostNames names = new HostNames(
-                settings.looksUpNames() ? HostNames::reverseLookup : UnaryOperator.identity(),
+        HostNameResolver names = new HostNameResolver(
+                settings.looksUpNames() ? HostNameResolver::reverseLookup : UnaryOperator.identity(),
                 executor,
-                HostNames.DEFAULT_TIMEOUT);
+                HostNameResolver.DEFAULT_TIMEOUT);
         BiConsumer<ClusterEvent, Instant> listener = (event, time) -> all.stream()
                 .filter(subscription -> settings.selects(subscription.kind(), event.type()))
                 .forEach(subscription -> subscription.outbox().add(event, time));
@@ -153,11 +153,11 @@ public final class NotifyComponent {
         }
     }
 
-    private void subscribe(String kind, String nameSuffix, Receiver receiver) {
+    private void subscribe(String kind, String nameSuffix, NotificationReceiver receiver) {
         String name = kind + nameSuffix;
         AtomicLong sequence = SEQUENCES.computeIfAbsent(name, key -> new AtomicLong());
         subscriptions.add(new Subscription(
-                kind, new Outbox(name, receiver, sequence::incrementAndGet, Outbox.Timing.DEFAULT, LOG)));
+                kind, new DeliveryQueue(name, receiver, sequence::incrementAndGet, DeliveryQueue.Timing.DEFAULT, LOG)));
     }
 
     /** Returns the result of gethostname(2), as {@code corosync-notifyd} does. */

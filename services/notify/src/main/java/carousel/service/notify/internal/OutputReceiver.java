@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /** Prints events to standard output, like {@code corosync-notifyd -o}. */
-final class OutputReceiver implements Receiver {
+final class OutputReceiver implements NotificationReceiver {
     /** Standard output. {@code System.out} is not used, because it hides write errors. */
     private final OutputStream out = new FileOutputStream(FileDescriptor.out);
 

@@ -41,7 +41,7 @@ import org.snmp4j.transport.DefaultUdpTransportMapping;
  * <p>COROSYNC-MIB has no objects for the time and the sequence number. They are sent as {@code sysUpTime} and as the
  * request id.
  */
-final class SnmpReceiver implements Receiver {
+final class SnmpReceiver implements NotificationReceiver {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final long RESPONSE_TIMEOUT_MILLIS = 2000;
 

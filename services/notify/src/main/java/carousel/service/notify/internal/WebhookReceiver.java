@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Posts each event as JSON to a URL. If a secret is configured, the header {@value #SIGNATURE} authenticates the sender
  * with an HMAC-SHA256 of the body, as in GitHub's webhooks.
  */
-final class WebhookReceiver implements Receiver {
+final class WebhookReceiver implements NotificationReceiver {
     static final String SIGNATURE = "X-Hub-Signature-256";
 
     private static final String HMAC = "HmacSHA256";

@@ -64,7 +64,7 @@ class ReceiversTest {
     @TempDir
     Path directory;
 
-    private static DeliveryException failure(Receiver receiver) {
+    private static DeliveryException failure(NotificationReceiver receiver) {
         return assertThrows(DeliveryException.class, () -> receiver.send(LEFT));
     }
 

@@ -88,7 +88,7 @@ public final class SamComponent implements Sam {
     /** The tracker that is open on each bound service. */
     private final Map<Object, AutoCloseable> tracks = new ConcurrentHashMap<>();
 
-    private volatile @Nullable ConfigurationReader configurationReader;
+    private volatile @Nullable SamConfigurationReader configurationReader;
 
     @Activate
     public SamComponent(BundleContext bundle) throws IOException {
@@ -146,8 +146,8 @@ public final class SamComponent implements Sam {
         return present;
     }
 
-    private NodeServices services() {
-        return new NodeServices(
+    private SupervisorServices services() {
+        return new SupervisorServices(
                 () -> map,
                 this::currentQuorum,
                 lease,
@@ -236,7 +236,7 @@ public final class SamComponent implements Sam {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindNode(Node newNode) {
-        configurationReader = new ConfigurationReader(newNode, loop, this::configure);
+        configurationReader = new SamConfigurationReader(newNode, loop, this::configure);
         onLoop(this::readConfiguration);
     }
 
@@ -252,7 +252,7 @@ public final class SamComponent implements Sam {
      * Otherwise applications keep running: either a new node service follows or the process exits.
      */
     void unbindNode(Node oldNode) {
-        ConfigurationReader present = configurationReader;
+        SamConfigurationReader present = configurationReader;
         if (present != null && present.belongsTo(oldNode)) {
             configurationReader = null;
         }
@@ -281,7 +281,7 @@ public final class SamComponent implements Sam {
     }
 
     private void readConfiguration() {
-        ConfigurationReader present = configurationReader;
+        SamConfigurationReader present = configurationReader;
         if (present != null) {
             present.read();
         }

@@ -44,7 +44,7 @@ final class Singletons {
 
     private final EventLoop loop;
     private final Supervisor supervisor;
-    private final NodeServices services;
+    private final SupervisorServices services;
     private final TokenFile tokenFile;
     private final LoopTimer vacancyLog;
     private final Set<Long> grantedTokens = new HashSet<>();
@@ -56,7 +56,7 @@ final class Singletons {
     private volatile @Nullable Running running;
     private volatile boolean isLeaving;
 
-    Singletons(EventLoop loop, Supervisor supervisor, NodeServices services, TokenFile tokenFile) {
+    Singletons(EventLoop loop, Supervisor supervisor, SupervisorServices services, TokenFile tokenFile) {
         this.loop = loop;
         this.supervisor = supervisor;
         this.services = services;

@@ -6,10 +6,10 @@ import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
 import carousel.sam.protocol.Frame;
 import carousel.service.sam.internal.application.SupervisorContext;
-import carousel.service.sam.internal.host.Host;
-import carousel.service.sam.internal.host.Probes;
+import carousel.service.sam.internal.host.HealthProbes;
+import carousel.service.sam.internal.host.ProcessHost;
 import carousel.service.sam.internal.io.Child;
-import carousel.service.sam.internal.io.Endpoints;
+import carousel.service.sam.internal.io.ChildEndpoints;
 import carousel.service.sam.internal.singleton.Permit;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A fake host with a manual clock. Signals take effect immediately. */
-final class FakeMachine implements Host, Probes, Endpoints {
+final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     final ManualLoop loop = new ManualLoop();
     final FakeIcmap map = new FakeIcmap();
 

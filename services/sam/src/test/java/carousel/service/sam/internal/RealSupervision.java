@@ -54,7 +54,7 @@ final class RealSupervision {
 
     private Supervision open(SupervisorLoop on, List<Handover> handovers) throws IOException {
         Cpg cpg = newCpg();
-        NodeServices services = new NodeServices(
+        SupervisorServices services = new SupervisorServices(
                 () -> null,
                 () -> new QuorumState(true, isQuorate, new RingId(1, ringSequence), List.of(1)),
                 lease,

@@ -23,7 +23,7 @@ final class CallFields {
             putKey(out.writeByte(1), put.map(), put.key());
             out.writeBoolean(value != null);
             if (value != null) {
-                Fields.putValue(out, value);
+                FrameFields.putValue(out, value);
             }
         } else if (call instanceof Call.Adjust adjust) {
             putKey(out.writeByte(2), adjust.map(), adjust.key());
@@ -47,13 +47,13 @@ final class CallFields {
     static Call call(ByteBuf in) {
         byte kind = in.readByte();
         return switch (kind) {
-            case 0 -> new Call.Get(map(in), Fields.text(in));
-            case 1 -> new Call.Put(map(in), Fields.text(in), in.readBoolean() ? Fields.value(in) : null);
-            case 2 -> new Call.Adjust(map(in), Fields.text(in), in.readInt());
-            case 3 -> new Call.Entries(map(in), Fields.text(in));
+            case 0 -> new Call.Get(map(in), FrameFields.text(in));
+            case 1 -> new Call.Put(map(in), FrameFields.text(in), in.readBoolean() ? FrameFields.value(in) : null);
+            case 2 -> new Call.Adjust(map(in), FrameFields.text(in), in.readInt());
+            case 3 -> new Call.Entries(map(in), FrameFields.text(in));
             case 4 -> {
                 CmapMap map = map(in);
-                String key = Fields.text(in);
+                String key = FrameFields.text(in);
                 yield new Call.Track(in.readInt(), map, key, in.readBoolean(), in.readByte());
             }
             case 5 -> new Call.Untrack(in.readInt());
@@ -66,24 +66,24 @@ final class CallFields {
 
     private static void putKey(ByteBuf out, CmapMap map, String key) {
         out.writeByte(map.number());
-        Fields.putText(out, key);
+        FrameFields.putText(out, key);
     }
 
     private static CmapMap map(ByteBuf in) {
-        return Fields.constant(CmapMap.values(), CmapMap::number, in.readByte());
+        return FrameFields.constant(CmapMap.values(), CmapMap::number, in.readByte());
     }
 
     static void put(ByteBuf out, Result result) {
         if (result instanceof Result.Failed failed) {
             out.writeByte(0).writeInt(failed.status().number());
-            Fields.putText(out, failed.reason());
+            FrameFields.putText(out, failed.reason());
         } else if (result instanceof Result.Value value) {
-            Fields.putValue(out.writeByte(2), value.value());
+            FrameFields.putValue(out.writeByte(2), value.value());
         } else if (result instanceof Result.Keys keys) {
             out.writeByte(3).writeInt(keys.entries().size());
             keys.entries().forEach((key, value) -> {
-                Fields.putText(out, key);
-                Fields.putValue(out, value);
+                FrameFields.putText(out, key);
+                FrameFields.putValue(out, value);
             });
         } else if (result instanceof Result.Votes votes) {
             VoteFields.putInfo(out.writeByte(4), votes.info());
@@ -92,7 +92,7 @@ final class CallFields {
             nodes.nodes().forEach(node -> VoteFields.putNode(out, node));
         } else if (result instanceof Result.Addresses addresses) {
             out.writeByte(6).writeInt(addresses.addresses().size());
-            addresses.addresses().forEach(address -> Fields.putBytes(out, address.getAddress()));
+            addresses.addresses().forEach(address -> FrameFields.putBytes(out, address.getAddress()));
         } else {
             out.writeByte(1);
         }
@@ -101,19 +101,19 @@ final class CallFields {
     static Result result(ByteBuf in) {
         byte kind = in.readByte();
         return switch (kind) {
-            case 0 -> new Result.Failed(status(in.readInt()), Fields.text(in));
+            case 0 -> new Result.Failed(status(in.readInt()), FrameFields.text(in));
             case 1 -> new Result.Done();
-            case 2 -> new Result.Value(Fields.value(in));
+            case 2 -> new Result.Value(FrameFields.value(in));
             case 3 -> {
                 TreeMap<String, CmapValue> entries = new TreeMap<>();
-                for (int left = Fields.count(in, MIN_ENTRY_BYTES); left > 0; left--) {
-                    entries.put(Fields.text(in), Fields.value(in));
+                for (int left = FrameFields.count(in, MIN_ENTRY_BYTES); left > 0; left--) {
+                    entries.put(FrameFields.text(in), FrameFields.value(in));
                 }
                 yield new Result.Keys(entries);
             }
             case 4 -> new Result.Votes(VoteFields.info(in));
-            case 5 -> new Result.Nodes(Fields.list(in, MIN_NODE_BYTES, VoteFields::node));
-            case 6 -> new Result.Addresses(Fields.list(in, Integer.BYTES, rest -> address(Fields.bytes(rest))));
+            case 5 -> new Result.Nodes(FrameFields.list(in, MIN_NODE_BYTES, VoteFields::node));
+            case 6 -> new Result.Addresses(FrameFields.list(in, Integer.BYTES, rest -> address(FrameFields.bytes(rest))));
             default -> throw new IllegalArgumentException("unknown response kind " + kind);
         };
     }

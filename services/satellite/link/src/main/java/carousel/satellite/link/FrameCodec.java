@@ -67,30 +67,30 @@ public final class FrameCodec {
             out.writeByte(MULTICAST).writeBytes(multicast.message().duplicate());
         } else if (frame instanceof Frame.ParentHello hello) {
             out.writeByte(PARENT_HELLO).writeInt(hello.version());
-            Fields.putText(out, hello.cluster());
+            FrameFields.putText(out, hello.cluster());
             out.writeInt(hello.parentId()).writeInt(hello.satelliteId()).writeBoolean(hello.quorate());
-            Fields.putRing(out, hello.ring());
-            Fields.putNumbers(out, hello.members());
+            FrameFields.putRing(out, hello.ring());
+            FrameFields.putNumbers(out, hello.members());
         } else if (frame instanceof Frame.SatelliteHello hello) {
             out.writeByte(SATELLITE_HELLO).writeInt(hello.version());
-            Fields.putText(out, hello.cluster());
+            FrameFields.putText(out, hello.cluster());
             out.writeInt(hello.nodeId());
-            Fields.putText(out, hello.name());
+            FrameFields.putText(out, hello.name());
         } else if (frame instanceof Frame.Rejection rejection) {
-            Fields.putText(out.writeByte(REJECTION), rejection.reason());
+            FrameFields.putText(out.writeByte(REJECTION), rejection.reason());
         } else if (frame instanceof Frame.Ring ring) {
             out.writeByte(RING);
-            Fields.putNumbers(out, ring.transitional());
-            Fields.putNumbers(out, ring.members());
-            Fields.putRing(out, ring.ring());
+            FrameFields.putNumbers(out, ring.transitional());
+            FrameFields.putNumbers(out, ring.members());
+            FrameFields.putRing(out, ring.ring());
         } else if (frame instanceof Frame.Quorum quorum) {
             VoteFields.putState(out.writeByte(QUORUM), quorum.state());
         } else if (frame instanceof Frame.Membership membership) {
             MembershipChange change = membership.change();
-            Fields.putRing(out.writeByte(MEMBERSHIP), change.ring());
-            Fields.putNumbers(out, change.members());
-            Fields.putNumbers(out, change.joined());
-            Fields.putNumbers(out, change.left());
+            FrameFields.putRing(out.writeByte(MEMBERSHIP), change.ring());
+            FrameFields.putNumbers(out, change.members());
+            FrameFields.putNumbers(out, change.joined());
+            FrameFields.putNumbers(out, change.left());
         } else if (frame instanceof Frame.Request request) {
             CallFields.put(out.writeByte(REQUEST).writeInt(request.number()), request.call());
         } else if (frame instanceof Frame.Response response) {
@@ -100,7 +100,7 @@ public final class FrameCodec {
             out.writeByte(MAP_CHANGE)
                     .writeInt(change.track())
                     .writeByte(event.kind().number());
-            Fields.putText(out, event.key());
+            FrameFields.putText(out, event.key());
             putOptional(out, event.newValue());
             putOptional(out, event.oldValue());
         } else if (frame instanceof Frame.Standby) {
@@ -119,7 +119,7 @@ public final class FrameCodec {
     private static void putOptional(ByteBuf out, @Nullable CmapValue value) {
         out.writeBoolean(value != null);
         if (value != null) {
-            Fields.putValue(out, value);
+            FrameFields.putValue(out, value);
         }
     }
 
@@ -137,31 +137,31 @@ public final class FrameCodec {
             case PARENT_HELLO ->
                 new Frame.ParentHello(
                         in.readInt(),
-                        Fields.text(in),
+                        FrameFields.text(in),
                         in.readInt(),
                         in.readInt(),
                         in.readBoolean(),
-                        Fields.ring(in),
-                        Fields.numbers(in));
+                        FrameFields.ring(in),
+                        FrameFields.numbers(in));
             case SATELLITE_HELLO ->
-                new Frame.SatelliteHello(in.readInt(), Fields.text(in), in.readInt(), Fields.text(in));
-            case REJECTION -> new Frame.Rejection(Fields.text(in));
+                new Frame.SatelliteHello(in.readInt(), FrameFields.text(in), in.readInt(), FrameFields.text(in));
+            case REJECTION -> new Frame.Rejection(FrameFields.text(in));
             case STANDBY -> new Frame.Standby();
             case READY -> new Frame.Ready();
-            case RING -> new Frame.Ring(Fields.numbers(in), Fields.numbers(in), Fields.ring(in));
+            case RING -> new Frame.Ring(FrameFields.numbers(in), FrameFields.numbers(in), FrameFields.ring(in));
             case RING_DONE -> new Frame.RingDone();
             case RESEND_STATE -> new Frame.ResendState();
             case PING -> new Frame.Ping();
             case QUORUM -> new Frame.Quorum(VoteFields.state(in));
             case MEMBERSHIP ->
                 new Frame.Membership(new MembershipChange(
-                        Fields.ring(in), Fields.numbers(in), Fields.numbers(in), Fields.numbers(in)));
+                        FrameFields.ring(in), FrameFields.numbers(in), FrameFields.numbers(in), FrameFields.numbers(in)));
             case REQUEST -> new Frame.Request(in.readInt(), CallFields.call(in));
             case RESPONSE -> new Frame.Response(in.readInt(), CallFields.result(in));
             case MAP_CHANGE -> {
                 int track = in.readInt();
-                CmapEvent.Kind change = Fields.constant(CmapEvent.Kind.values(), CmapEvent.Kind::number, in.readByte());
-                yield new Frame.MapChange(track, new CmapEvent(change, Fields.text(in), optional(in), optional(in)));
+                CmapEvent.Kind change = FrameFields.constant(CmapEvent.Kind.values(), CmapEvent.Kind::number, in.readByte());
+                yield new Frame.MapChange(track, new CmapEvent(change, FrameFields.text(in), optional(in), optional(in)));
             }
             default -> throw new IllegalArgumentException("unknown frame kind " + kind);
         };
@@ -172,6 +172,6 @@ public final class FrameCodec {
     }
 
     private static @Nullable CmapValue optional(ByteBuf in) {
-        return in.readBoolean() ? Fields.value(in) : null;
+        return in.readBoolean() ? FrameFields.value(in) : null;
     }
 }

@@ -13,12 +13,12 @@ final class VoteFields {
 
     static void putState(ByteBuf out, QuorumState state) {
         out.writeBoolean(state.provided()).writeBoolean(state.quorate());
-        Fields.putRing(out, state.ring());
-        Fields.putNumbers(out, state.members());
+        FrameFields.putRing(out, state.ring());
+        FrameFields.putNumbers(out, state.members());
     }
 
     static QuorumState state(ByteBuf in) {
-        return new QuorumState(in.readBoolean(), in.readBoolean(), Fields.ring(in), Fields.numbers(in));
+        return new QuorumState(in.readBoolean(), in.readBoolean(), FrameFields.ring(in), FrameFields.numbers(in));
     }
 
     static void putNode(ByteBuf out, NodeVotes node) {
@@ -36,7 +36,7 @@ final class VoteFields {
     static NodeVotes node(ByteBuf in) {
         return new NodeVotes(
                 in.readInt(),
-                Fields.constant(NodeVotes.State.values(), NodeVotes.State::number, in.readByte()),
+                FrameFields.constant(NodeVotes.State.values(), NodeVotes.State::number, in.readByte()),
                 in.readLong(),
                 in.readLong(),
                 new NodeVotes.DeviceFlags(in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean()));
@@ -53,7 +53,7 @@ final class VoteFields {
                 .writeLong(info.quorum())
                 .writeInt(flags)
                 .writeLong(info.deviceVotes());
-        Fields.putText(out, info.deviceName());
+        FrameFields.putText(out, info.deviceName());
     }
 
     static VotequorumInfo info(ByteBuf in) {
@@ -68,6 +68,6 @@ final class VoteFields {
                 flags.add(flag);
             }
         }
-        return new VotequorumInfo(node, highestExpected, totalVotes, quorum, flags, in.readLong(), Fields.text(in));
+        return new VotequorumInfo(node, highestExpected, totalVotes, quorum, flags, in.readLong(), FrameFields.text(in));
     }
 }

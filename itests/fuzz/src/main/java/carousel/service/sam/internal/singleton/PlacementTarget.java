@@ -81,7 +81,7 @@ public final class PlacementTarget {
 
     private final class Checks implements Placement.Actions {
         @Override
-        public void send(Report report) {
+        public void send(PlacementReport report) {
             group.send(report);
         }
 
@@ -113,10 +113,10 @@ public final class PlacementTarget {
     /** Returns well-formed inputs, in which the peer acknowledges the first claim and then runs a newer instance. */
     public static List<byte[]> seeds() {
         long first = (1L << 32) + 1;
-        Report.Entry newer = new Report.Entry(Availability.BUSY, first + 1, true, first + 1, true, 0);
+        PlacementReport.Entry newer = new PlacementReport.Entry(Availability.BUSY, first + 1, true, first + 1, true, 0);
         return List.of(GroupInput.of(
-                new Report(0, false, Map.of(), Set.of()).encode(),
-                new Report(first, false, Map.of(), Set.of(new Report.Claim(1, first))).encode(),
-                new Report(first + 1, false, Map.of(NAME, newer), Set.of()).encode()));
+                new PlacementReport(0, false, Map.of(), Set.of()).encode(),
+                new PlacementReport(first, false, Map.of(), Set.of(new PlacementReport.Claim(1, first))).encode(),
+                new PlacementReport(first + 1, false, Map.of(NAME, newer), Set.of()).encode()));
     }
 }

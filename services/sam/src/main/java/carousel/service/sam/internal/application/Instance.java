@@ -36,7 +36,7 @@ public final class Instance {
 
     /** The application that this instance belongs to. */
     interface Owner {
-        StatusPublisher statusPublisher();
+        ApplicationPublisher statusPublisher();
 
         void instanceReady();
 

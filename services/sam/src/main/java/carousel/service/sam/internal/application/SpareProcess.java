@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.application;
 
 import carousel.api.sam.Application;
-import carousel.service.sam.internal.host.Host;
+import carousel.service.sam.internal.host.ProcessHost;
 import carousel.service.sam.internal.singleton.Permit;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,10 +17,10 @@ final class SpareProcess {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
     private final Application settings;
-    private final Host host;
+    private final ProcessHost host;
     private @Nullable Process waiting;
 
-    SpareProcess(Application settings, Host host) {
+    SpareProcess(Application settings, ProcessHost host) {
         this.settings = settings;
         this.host = host;
     }

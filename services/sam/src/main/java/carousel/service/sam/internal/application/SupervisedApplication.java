@@ -36,7 +36,7 @@ public final class SupervisedApplication implements Instance.Owner {
 
     private final Application settings;
     private final SupervisorContext context;
-    private final StatusPublisher statusPublisher;
+    private final ApplicationPublisher statusPublisher;
     private final GuardManager guards;
     private final SpareProcess spare;
     private final RestartBackoff failures;
@@ -63,7 +63,7 @@ public final class SupervisedApplication implements Instance.Owner {
     public SupervisedApplication(Application settings, SupervisorContext context, ApplicationSnapshot snapshot) {
         this.settings = settings;
         this.context = context;
-        this.statusPublisher = new StatusPublisher(settings, context);
+        this.statusPublisher = new ApplicationPublisher(settings, context);
         this.guards = new GuardManager(settings.name(), context, this::guardLost);
         this.spare = new SpareProcess(settings, context.host());
         this.failures = new RestartBackoff(settings.restarts(), snapshot.failures());
@@ -425,7 +425,7 @@ public final class SupervisedApplication implements Instance.Owner {
     // ---- callbacks from the instance
 
     @Override
-    public StatusPublisher statusPublisher() {
+    public ApplicationPublisher statusPublisher() {
         return statusPublisher;
     }
 

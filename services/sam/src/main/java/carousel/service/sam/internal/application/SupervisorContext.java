@@ -3,9 +3,9 @@ package carousel.service.sam.internal.application;
 import carousel.api.cmap.Icmap;
 import carousel.api.loop.EventLoop;
 import carousel.api.totem.Lease;
-import carousel.service.sam.internal.host.Host;
-import carousel.service.sam.internal.host.Probes;
-import carousel.service.sam.internal.io.Endpoints;
+import carousel.service.sam.internal.host.HealthProbes;
+import carousel.service.sam.internal.host.ProcessHost;
+import carousel.service.sam.internal.io.ChildEndpoints;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record SupervisorContext(
         EventLoop loop,
-        Host host,
-        Probes probes,
+        ProcessHost host,
+        HealthProbes probes,
         Supplier<@Nullable Icmap> map,
         BooleanSupplier isQuorate,
         Supplier<Lease> lease,
-        Endpoints endpoints,
+        ChildEndpoints endpoints,
         Runnable stateChanged) {
     /** Passes a task from another thread to the event loop. Drops it if the event loop has stopped. */
     public void onLoop(Runnable task) {

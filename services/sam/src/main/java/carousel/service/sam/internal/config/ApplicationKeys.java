@@ -101,7 +101,7 @@ public final class ApplicationKeys {
     public static SortedMap<String, String> of(Application application) {
         SortedMap<String, String> keys = new TreeMap<>();
         keys.put("name", application.name());
-        keys.put("command", CommandLine.join(application.command()));
+        keys.put("command", CommandArguments.join(application.command()));
         Path workingDirectory = application.workingDirectory();
         if (workingDirectory != null) {
             keys.put("working_dir", workingDirectory.toString());
@@ -138,7 +138,7 @@ public final class ApplicationKeys {
 
     private static String text(Health health) {
         if (health instanceof Health.Command command) {
-            return COMMAND_HEALTH + CommandLine.join(command.commandLine());
+            return COMMAND_HEALTH + CommandArguments.join(command.commandLine());
         }
         if (health instanceof Health.Address address) {
             return address.uri().toString();
@@ -235,11 +235,11 @@ public final class ApplicationKeys {
             List<String> arguments = new ArrayList<>(java.of(
                     hasSpare ? STANDBY : program,
                     keys.getOrDefault("class_path", ""),
-                    CommandLine.split(keys.getOrDefault("java_options", ""))));
+                    CommandArguments.split(keys.getOrDefault("java_options", ""))));
             if (hasSpare) {
                 arguments.add(program);
             }
-            arguments.addAll(CommandLine.split(keys.getOrDefault("arguments", "")));
+            arguments.addAll(CommandArguments.split(keys.getOrDefault("arguments", "")));
             return arguments;
         }
         for (String key : List.of("class_path", "java_options", "arguments")) {
@@ -247,7 +247,7 @@ public final class ApplicationKeys {
                 throw new IllegalArgumentException("the key " + key + " requires the key class");
             }
         }
-        List<String> arguments = CommandLine.split(line);
+        List<String> arguments = CommandArguments.split(line);
         if (arguments.isEmpty()) {
             throw new IllegalArgumentException("its command is empty");
         }
@@ -290,7 +290,7 @@ public final class ApplicationKeys {
             return new Health.Heartbeat();
         }
         if (text.startsWith(COMMAND_HEALTH)) {
-            List<String> arguments = CommandLine.split(text.substring(COMMAND_HEALTH.length()));
+            List<String> arguments = CommandArguments.split(text.substring(COMMAND_HEALTH.length()));
             if (!arguments.isEmpty()) {
                 return new Health.Command(arguments);
             }

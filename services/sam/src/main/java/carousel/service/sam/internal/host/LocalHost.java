@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs applications as local processes. Each has a directory for its output under the node's state directory. */
-public final class LocalHost implements Host {
+public final class LocalHost implements ProcessHost {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String DIRECTORY_VARIABLE = "CAROUSEL_SAM";
     private static final String INSTANCE_VARIABLE = "CAROUSEL_SAM_INSTANCE";

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs command and HTTP health checks, each on a thread that blocks until the result is available. */
-public final class LocalProbes implements Probes, AutoCloseable {
+public final class LocalProbes implements HealthProbes, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final int MIN_SUCCESS_STATUS = 200;
     private static final int MIN_FAILURE_STATUS = 300;

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Gives each application that runs as another user a directory with its own socket and a copy of the client library.
  * Only root can write there. Only that user can connect, and only on behalf of that application.
  */
-public final class UserSockets implements Endpoints {
+public final class UserSockets implements ChildEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
     /** Limits the file descriptors and the memory that an unprivileged application can take from the node. */

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * clocks, so every supervisor also stores such a token on disk before it lets an instance start.
  */
 public final class FencingTokens {
-    /** The highest token that all releases accept in a {@link Report}. */
+    /** The highest token that all releases accept in a {@link PlacementReport}. */
     static final long MAX_TOKEN = 1L << 62;
 
     private static final long FIRST_LARGE_TOKEN = 1L << 61;

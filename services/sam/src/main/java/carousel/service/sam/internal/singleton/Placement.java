@@ -5,8 +5,8 @@ import carousel.api.quorum.QuorumState;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
-import carousel.service.sam.internal.singleton.Report.Claim;
-import carousel.service.sam.internal.singleton.Report.Entry;
+import carousel.service.sam.internal.singleton.PlacementReport.Claim;
+import carousel.service.sam.internal.singleton.PlacementReport.Entry;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class Placement {
     /** The effects of the placement. An implementation must not call back before it returns. */
     interface Actions {
         /** Multicasts to all members, including this node. */
-        void send(Report report);
+        void send(PlacementReport report);
 
         /**
          * Starts an instance. The token must come back through {@link #localChanged}, even if nothing starts.
@@ -82,13 +82,13 @@ final class Placement {
     private final Supplier<Lease> currentLease;
     private final TakeoverDelay takeoverDelay;
     private final SortedMap<String, Slot> slots = new TreeMap<>();
-    private final Map<Integer, Report> reports = new TreeMap<>();
+    private final Map<Integer, PlacementReport> reports = new TreeMap<>();
 
     private PlacementSettings settings;
     private QuorumState quorum = QuorumState.UNDECIDED;
     private Lease lease = Lease.NOT_REQUIRED;
     private Set<Integer> members = Set.of();
-    private @Nullable Report sent;
+    private @Nullable PlacementReport sent;
     private boolean isLeaving;
     private boolean isStoring;
 
@@ -189,7 +189,7 @@ final class Placement {
         update();
     }
 
-    void delivered(int nodeId, Report report) {
+    void delivered(int nodeId, PlacementReport report) {
         if (members.contains(nodeId)) {
             reports.put(nodeId, report);
             tokens.observe(report.highestToken());
@@ -251,7 +251,7 @@ final class Placement {
             decide(name, slot);
             entries.put(name, entry(slot));
         });
-        Report report = new Report(tokens.highest(), isLeaving, entries, acknowledgements());
+        PlacementReport report = new PlacementReport(tokens.highest(), isLeaving, entries, acknowledgements());
         if (!members.isEmpty() && !report.equals(sent)) {
             sent = report;
             actions.send(report);
@@ -261,7 +261,7 @@ final class Placement {
 
     private void learn(String name, Slot slot) {
         if (staysQuorateAlone() && members.size() == 2) {
-            slot.mayStartAlone |= reports.values().stream().anyMatch(Report::isLeaving);
+            slot.mayStartAlone |= reports.values().stream().anyMatch(PlacementReport::isLeaving);
         }
         for (Entry other : others(name).values()) {
             if (other.newestToken() > slot.newestToken) {

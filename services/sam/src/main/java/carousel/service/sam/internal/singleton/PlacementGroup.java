@@ -56,7 +56,7 @@ final class PlacementGroup {
         }
     }
 
-    void send(Report report) {
+    void send(PlacementReport report) {
         CpgSession current = session.current();
         if (current != null) {
             current.send(report.encode(), failure -> loop.tryExecute(() -> resendLater(failure)));
@@ -90,7 +90,7 @@ final class PlacementGroup {
                 return;
             }
             try {
-                placement.delivered(sender.nodeId(), Report.decode(message));
+                placement.delivered(sender.nodeId(), PlacementReport.decode(message));
             } catch (IOException e) {
                 if (warnedNodes.add(sender.nodeId())) {
                     LOG.error(

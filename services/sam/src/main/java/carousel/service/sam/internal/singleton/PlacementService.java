@@ -121,7 +121,7 @@ public final class PlacementService {
 
     private final class Effects implements Placement.Actions {
         @Override
-        public void send(Report report) {
+        public void send(PlacementReport report) {
             group.send(report);
         }
 

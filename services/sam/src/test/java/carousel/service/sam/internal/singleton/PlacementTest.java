@@ -246,7 +246,7 @@ class PlacementTest {
     @Test
     void startsNothingWhenTheTokensAreExhausted() {
         start(3);
-        cluster.node(1).placement().delivered(2, new Report(FencingTokens.MAX_TOKEN, false, Map.of(), Set.of()));
+        cluster.node(1).placement().delivered(2, new PlacementReport(FencingTokens.MAX_TOKEN, false, Map.of(), Set.of()));
         exit(1, READY);
         assertOwners();
         assertTrue(waitReason(1).startsWith("The fencing tokens have reached their limit"), waitReason(1));
@@ -345,8 +345,8 @@ class PlacementTest {
     void resumedNodeStopsItsOutdatedInstance() {
         start(3);
         long newer = 1L << 50;
-        Report.Entry entry = new Report.Entry(Availability.BUSY, newer, true, newer, true, 0);
-        cluster.node(1).placement().delivered(2, new Report(newer, false, Map.of("web", entry), Set.of()));
+        PlacementReport.Entry entry = new PlacementReport.Entry(Availability.BUSY, newer, true, newer, true, 0);
+        cluster.node(1).placement().delivered(2, new PlacementReport(newer, false, Map.of("web", entry), Set.of()));
         cluster.advance(0);
         assertOwners();
     }
@@ -368,30 +368,30 @@ class PlacementTest {
     void keepsTheReportFormatOfRelease030() throws IOException {
         ByteBuffer released = ByteBuffer.wrap(HexFormat.of().parseHex("010000000000000009010001000477c3a9620004425553590000000000000008"
                 + "0100000000000000070000000000000000060001ffffffff0000000000000005"));
-        Report report = new Report(
+        PlacementReport report = new PlacementReport(
                 9,
                 true,
-                Map.of("wéb", new Report.Entry(Availability.BUSY, 8, true, 7, false, 6)),
-                Set.of(new Report.Claim(-1, 5)));
-        assertEquals(report, Report.decode(released));
+                Map.of("wéb", new PlacementReport.Entry(Availability.BUSY, 8, true, 7, false, 6)),
+                Set.of(new PlacementReport.Claim(-1, 5)));
+        assertEquals(report, PlacementReport.decode(released));
         assertEquals(released, report.encode());
     }
 
     @Test
     void decodesReportsAndRejectsDamagedOnes() throws IOException {
-        Report report = new Report(
+        PlacementReport report = new PlacementReport(
                 9,
                 true,
-                Map.of("web", new Report.Entry(Availability.BUSY, 8, true, 7, false, 6)),
-                Set.of(new Report.Claim(-1, 5)));
-        assertEquals(report, Report.decode(report.encode()));
+                Map.of("web", new PlacementReport.Entry(Availability.BUSY, 8, true, 7, false, 6)),
+                Set.of(new PlacementReport.Claim(-1, 5)));
+        assertEquals(report, PlacementReport.decode(report.encode()));
         for (int length = 0; length < report.encode().limit(); length++) {
             ByteBuffer truncated = report.encode().limit(length);
-            assertThrows(IOException.class, () -> Report.decode(truncated));
+            assertThrows(IOException.class, () -> PlacementReport.decode(truncated));
         }
-        assertThrows(IOException.class, () -> Report.decode(report.encode().put(0, (byte) 2)));
+        assertThrows(IOException.class, () -> PlacementReport.decode(report.encode().put(0, (byte) 2)));
         for (long highestToken : new long[] {-1, 7, Long.MAX_VALUE}) {
-            assertThrows(IOException.class, () -> Report.decode(report.encode().putLong(1, highestToken)));
+            assertThrows(IOException.class, () -> PlacementReport.decode(report.encode().putLong(1, highestToken)));
         }
     }
 }

@@ -410,7 +410,7 @@ final class SimulatedCluster {
         }
 
         @Override
-        public void send(Report report) {
+        public void send(PlacementReport report) {
             if (isActive()) {
                 membership.send(report);
             }

@@ -97,7 +97,7 @@ final class ConnectionLog {
     }
 
     /** Logs one line a day if certificates of these connections expire soon. */
-    void checkExpiry(Collection<Connection> connections, Instant now) {
+    void checkExpiry(Collection<SatelliteConnection> connections, Instant now) {
         Instant last = lastExpiryWarning;
         if (last != null && now.isBefore(last.plus(CertificateExpiry.WARNING_INTERVAL))) {
             return;
@@ -105,7 +105,7 @@ final class ConnectionLog {
         int count = 0;
         String first = "";
         Instant earliest = Instant.MAX;
-        for (Connection connection : connections) {
+        for (SatelliteConnection connection : connections) {
             CertificateExpiry expiry = connection.expiry();
             if (expiry != null && expiry.isNear(now)) {
                 count++;

@@ -40,7 +40,7 @@ import org.slf4j.event.Level;
  * Connects to the satellites that the roster assigns to this node, and disconnects the others. Use it on the event loop
  * only.
  */
-final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalancer.Owner {
+final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner, Rebalancer.Owner {
     /** The node's services that satellites use. */
     interface OtherServices extends SatelliteRequestHandler.Services {
         QuorumState quorum();
@@ -74,10 +74,10 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
     private final Dialler dialler;
     private final ConnectionLog log;
     private final Rebalancer rebalancer;
-    private final SatelliteList list;
+    private final SatelliteStatuses list;
     private final SatelliteKeys keys = new SatelliteKeys();
 
-    private final Map<Integer, Connection> connections = new TreeMap<>();
+    private final Map<Integer, SatelliteConnection> connections = new TreeMap<>();
     /** The failed attempts since each satellite was last connected. */
     private final Map<Integer, Integer> failures = new HashMap<>();
     /** The satellites that are not retried before the next poll. */
@@ -114,8 +114,8 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
         this.services = services;
         log = new ConnectionLog(node.loop()::nanoTime, LOG::warn);
         roster = new Roster(settings.satellites());
-        standbys = new Standbys(satellite -> new Connection(satellite, relay, this));
-        list = new SatelliteList(roster);
+        standbys = new Standbys(satellite -> new SatelliteConnection(satellite, relay, this));
+        list = new SatelliteStatuses(roster);
         rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), this);
         relay.setListener(new FanOut(node.loop(), connections));
         poll = node.loop().newTimer(this::poll);
@@ -146,7 +146,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
         SortedMap<Integer, Satellite> satellites = settings.satellites();
         log.reset();
         standbys.keepOnly(Set.of()); // reconnect: addresses and rights may have changed
-        for (Connection connection : List.copyOf(connections.values())) {
+        for (SatelliteConnection connection : List.copyOf(connections.values())) {
             Satellite configured = satellites.get(connection.satellite().nodeId());
             if (configured == null) {
                 connection.close(Reason.LEAVE, "it was removed from the configuration");
@@ -187,7 +187,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
             isSpreadWanted = false;
             roster.spread().forEach(this::release);
         }
-        for (Connection connection : List.copyOf(connections.values())) {
+        for (SatelliteConnection connection : List.copyOf(connections.values())) {
             Satellite satellite = connection.satellite();
             int id = satellite.nodeId();
             Satellite configured = roster.satellite(id);
@@ -221,7 +221,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
 
     /** Takes a satellite over through its standby connection. Returns false if there is none. */
     private boolean takeOver(int id) {
-        Connection standby = standbys.take(id);
+        SatelliteConnection standby = standbys.take(id);
         if (standby != null) {
             connections.put(id, standby);
             standby.takeOver();
@@ -230,7 +230,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
     }
 
     private void connect(int id) {
-        Connection connection = new Connection(Objects.requireNonNull(roster.satellite(id)), relay, this);
+        SatelliteConnection connection = new SatelliteConnection(Objects.requireNonNull(roster.satellite(id)), relay, this);
         connections.put(id, connection);
         dialler.connect(connection);
     }
@@ -248,7 +248,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
     private void poll() {
         poll.start(POLL_NANOS);
         List.copyOf(connections.values()).stream()
-                .filter(Connection::isOverdue)
+                .filter(SatelliteConnection::isOverdue)
                 .forEach(connection -> connection.close(Reason.NODEDOWN, "the connection setup timed out"));
         backingOff.clear();
         if (!unreached.isEmpty()) {
@@ -292,7 +292,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
     @Override
     public Collection<Integer> held() {
         return connections.values().stream()
-                .filter(Connection::isMember)
+                .filter(SatelliteConnection::isMember)
                 .map(connection -> connection.satellite().nodeId())
                 .toList();
     }
@@ -309,7 +309,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
         rebalancer.received(request);
         switch (request.kind()) {
             case STATE ->
-                connections.values().stream().filter(Connection::isMember).forEach(this::reportConnected);
+                connections.values().stream().filter(SatelliteConnection::isMember).forEach(this::reportConnected);
             case MOVE -> request.satellites().forEach(satellite -> release(satellite, request.argument()));
             case SPREAD -> isSpreadWanted = true;
             case DRAIN, RESUME -> {
@@ -327,7 +327,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
     /** Releases a connected satellite to another parent, or to any parent if {@code next} is 0. */
     @Override
     public boolean release(int satellite, int next) {
-        Connection connection = connections.get(satellite);
+        SatelliteConnection connection = connections.get(satellite);
         if (connection != null && connection.isMember() && next != node.nodeId()) {
             moves.put(satellite, next);
             connection.close(Reason.LEAVE, "it is moving to another parent");
@@ -351,7 +351,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
     }
 
     @Override
-    public void joined(Connection connection) {
+    public void joined(SatelliteConnection connection) {
         int id = connection.satellite().nodeId();
         failures.remove(id);
         log.joined(connection.satellite());
@@ -363,21 +363,21 @@ final class Connections implements Connection.Owner, ParentGroup.Owner, Rebalanc
         scheduleReconcile();
     }
 
-    private void reportConnected(Connection connection) {
+    private void reportConnected(SatelliteConnection connection) {
         // A certificate that is derived from a cluster key or join secret never needs renewal.
         CertificateExpiry expiry = dialler.certificates().isEmpty() ? null : connection.expiry();
         list.connected(connection.satellite().nodeId(), expiry == null ? null : expiry.notAfter());
     }
 
     @Override
-    public SatelliteRequestHandler requestHandler(Connection connection) {
+    public SatelliteRequestHandler requestHandler(SatelliteConnection connection) {
         // The connection uses the current credentials, because changing them closes all connections.
         SatelliteRights rights = new SatelliteRights(connection.satellite(), dialler.usesClusterKey());
         return new SatelliteRequestHandler(node.loop(), services, rights, connection::send);
     }
 
     @Override
-    public void lost(Connection connection, boolean wasMember, String reason) {
+    public void lost(SatelliteConnection connection, boolean wasMember, String reason) {
         int id = connection.satellite().nodeId();
         standbys.lost(connection);
         if (!wasMember && connection.hasAuthenticationFailed()) {

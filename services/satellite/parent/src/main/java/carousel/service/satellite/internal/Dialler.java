@@ -10,7 +10,7 @@ import java.util.List;
 /** Connects to satellites. Event loop only. The default methods are for a dialler that needs no credentials. */
 interface Dialler {
     /** Starts to connect, and reports the outcome to the connection. Requires {@link #isReady}. */
-    void connect(Connection connection);
+    void connect(SatelliteConnection connection);
 
     /** Starts to load the key, join secret or certificates that the configuration names. */
     default void loadCredentials(ClusterConfiguration configuration) {}

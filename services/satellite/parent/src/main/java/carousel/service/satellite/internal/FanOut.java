@@ -35,7 +35,7 @@ final class FanOut implements RelayListener {
      * Consecutive frames that go to the same satellites. {@code receivers} are the connections of these satellites when
      * the batch began.
      */
-    private record Batch(List<Integer> satellites, List<Connection> receivers, ByteBuf frames) {
+    private record Batch(List<Integer> satellites, List<SatelliteConnection> receivers, ByteBuf frames) {
         boolean isFull() {
             return frames.readableBytes() >= LinkChannel.RECORD_BYTES;
         }
@@ -46,14 +46,14 @@ final class FanOut implements RelayListener {
     }
 
     private final EventLoop loop;
-    private final Map<Integer, Connection> connections;
-    private final Set<Connection> unflushed = new LinkedHashSet<>();
+    private final Map<Integer, SatelliteConnection> connections;
+    private final Set<SatelliteConnection> unflushed = new LinkedHashSet<>();
     private final LoopTimer flushDelay;
     private @Nullable Batch batch;
     private boolean flushScheduled;
 
     /** @param connections a live view of the connections by satellite id */
-    FanOut(EventLoop loop, Map<Integer, Connection> connections) {
+    FanOut(EventLoop loop, Map<Integer, SatelliteConnection> connections) {
         this.loop = loop;
         this.connections = connections;
         flushDelay = loop.newTimer(this::flushIfDue);
@@ -81,7 +81,7 @@ final class FanOut implements RelayListener {
             FrameCodec.append(open.frames, frame);
         } else {
             writeBatch();
-            List<Connection> receivers = satellites.stream()
+            List<SatelliteConnection> receivers = satellites.stream()
                     .map(connections::get)
                     .filter(Objects::nonNull)
                     .toList();
@@ -107,18 +107,18 @@ final class FanOut implements RelayListener {
         flushScheduled = false;
         writeBatch();
         if (!flushDelay.isRunning()) {
-            List<Connection> longestWaiting =
+            List<SatelliteConnection> longestWaiting =
                     unflushed.stream().limit(MAX_FLUSHES_PER_ITERATION).toList();
             longestWaiting.forEach(unflushed::remove);
             if (longestWaiting.size() > 1) {
                 flushDelay.start((longestWaiting.size() - 1) * FLUSH_NANOS);
             }
-            longestWaiting.forEach(Connection::flush);
+            longestWaiting.forEach(SatelliteConnection::flush);
         }
     }
 
     @Override
     public void sendQueueAvailable() {
-        List.copyOf(connections.values()).forEach(Connection::sendQueued);
+        List.copyOf(connections.values()).forEach(SatelliteConnection::sendQueued);
     }
 }

@@ -69,7 +69,7 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
     }
 
     @Override
-    public void connect(Connection connection) {
+    public void connect(SatelliteConnection connection) {
         InetSocketAddress named = connection.satellite().address();
         if (!named.isUnresolved()) {
             connect(connection, named);
@@ -82,7 +82,7 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
                 "Resolving the address of a satellite");
     }
 
-    private void connect(Connection connection, InetSocketAddress address) {
+    private void connect(SatelliteConnection connection, InetSocketAddress address) {
         if (address.isUnresolved()) {
             connection.failed("no address was found for " + address.getHostString());
             return;
@@ -107,7 +107,7 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
      * Starts the TLS handshake outside the event loop. Generating keys for dozens of satellites on the event loop would
      * cause a token timeout.
      */
-    private void secure(Connection connection, Channel channel, InetSocketAddress address) {
+    private void secure(SatelliteConnection connection, Channel channel, InetSocketAddress address) {
         LinkSecurity security = Objects.requireNonNull(credentials.current());
         ForkJoinPool.commonPool().execute(() -> {
             SslHandler handler = security.newHandler(address);

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gradually takes satellites from other parents until the {@link Placement} cannot be improved. Use it on the event
+ * Gradually takes satellites from other parents until the {@link MovePlanner} finds no improvement. Use it on the event
  * loop only.
  *
  * <p>The receiving parent drives a move. It opens a standby connection first and sends {@link Notice.Take} only when
@@ -127,11 +127,11 @@ final class Rebalancer {
     }
 
     private void handOver(List<Integer> satellites, int target) {
-        Placement placement = placement();
+        MovePlanner planner = planner();
         for (int id : satellites) {
             Satellite satellite = roster.satellite(id);
-            if (satellite != null && placement.improves(satellite, target)) {
-                placement.assumeMove(id, target);
+            if (satellite != null && planner.improves(satellite, target)) {
+                planner.assumeMove(id, target);
                 if (owner.release(id, target)) {
                     LOG.info("Rebalancing moves satellite {} to node {}", satellite, Integer.toUnsignedString(target));
                     released.put(id, target);
@@ -162,16 +162,16 @@ final class Rebalancer {
         if (!isRunning && !isCheckDue && !hasMovesInProgress()) {
             return;
         }
-        Placement placement = placement();
-        requested.keySet().forEach(id -> placement.assumeMove(id, nodeId));
+        MovePlanner planner = planner();
+        requested.keySet().forEach(id -> planner.assumeMove(id, nodeId));
         if (isCheckDue) {
             // Two checks must agree, because the load is briefly uneven while many satellites restart.
-            boolean isExceeded = placement.exceedsTolerance(nodeId);
+            boolean isExceeded = planner.exceedsTolerance(nodeId);
             isRunning |= isExceeded && wasToleranceExceeded;
             wasToleranceExceeded = isExceeded;
         }
-        requestConnected(placement);
-        chooseMore(placement);
+        requestConnected(planner);
+        chooseMore(planner);
         // The moves of other parents can still leave this one with too few satellites.
         isRunning &= hasMovesInProgress() || nowSeconds - lastTakeSeconds <= SETTLE_SECONDS;
     }
@@ -180,11 +180,11 @@ final class Rebalancer {
         return !connecting.isEmpty() || !requested.isEmpty();
     }
 
-    private void requestConnected(Placement placement) {
+    private void requestConnected(MovePlanner planner) {
         List<Integer> ready = new ArrayList<>();
         new TreeMap<>(connecting).forEach((id, deadline) -> {
             Satellite satellite = roster.satellite(id);
-            if (satellite == null || !placement.improves(satellite, nodeId)) {
+            if (satellite == null || !planner.improves(satellite, nodeId)) {
                 connecting.remove(id);
             } else if (!standbys.isReady(id) && (standbys.isBackingOff(id) || deadline <= nowSeconds)) {
                 connecting.remove(id);
@@ -193,7 +193,7 @@ final class Rebalancer {
                         "Rebalancing leaves satellite {} with its parent: this node could not connect to it",
                         satellite);
             } else {
-                placement.assumeMove(id, nodeId);
+                planner.assumeMove(id, nodeId);
                 if (standbys.isReady(id) && requested.size() < settings.movesPerSecond()) {
                     connecting.remove(id);
                     attempts.record(id);
@@ -207,16 +207,16 @@ final class Rebalancer {
         }
     }
 
-    private void chooseMore(Placement placement) {
+    private void chooseMore(MovePlanner planner) {
         while (connecting.size() < settings.movesPerSecond()) {
-            Satellite next = placement.next(
+            Satellite next = planner.next(
                     nodeId,
-                    satellite -> (isRunning || placement.prefers(satellite, nodeId))
+                    satellite -> (isRunning || planner.prefers(satellite, nodeId))
                             && attempts.hasElapsed(satellite.nodeId(), settings));
             if (next == null) {
                 return;
             }
-            placement.assumeMove(next.nodeId(), nodeId);
+            planner.assumeMove(next.nodeId(), nodeId);
             connecting.put(next.nodeId(), nowSeconds + STEP_TIMEOUT_SECONDS);
         }
     }
@@ -226,10 +226,10 @@ final class Rebalancer {
         return nowSeconds >= settledAtSeconds && (state == Rebalancing.State.ON || state == Rebalancing.State.WAITING);
     }
 
-    private Placement placement() {
-        Placement placement = new Placement(roster, reports.receivers(), reports.pins());
-        released.forEach(placement::assumeMove);
-        return placement;
+    private MovePlanner planner() {
+        MovePlanner planner = new MovePlanner(roster, reports.receivers(), reports.pins());
+        released.forEach(planner::assumeMove);
+        return planner;
     }
 
     /** Returns the satellites that need a standby connection because this parent is about to take them. */

@@ -20,13 +20,13 @@ final class Standbys {
     /** The number of polls to wait before reconnecting to a satellite whose connection ended. */
     private static final int BACKOFF_POLLS = 10;
 
-    private final Function<Satellite, Connection> factory;
-    private final Map<Integer, Connection> connections = new TreeMap<>();
+    private final Function<Satellite, SatelliteConnection> factory;
+    private final Map<Integer, SatelliteConnection> connections = new TreeMap<>();
 
     /** The remaining backoff of each satellite, in polls. */
     private final Map<Integer, Integer> backoffPolls = new HashMap<>();
 
-    Standbys(Function<Satellite, Connection> factory) {
+    Standbys(Function<Satellite, SatelliteConnection> factory) {
         this.factory = factory;
     }
 
@@ -40,7 +40,7 @@ final class Standbys {
             int id = satellite.nodeId();
             if (connecting < MAX_CONCURRENT_CONNECTS && !connections.containsKey(id) && !backoffPolls.containsKey(id)) {
                 connecting++;
-                Connection connection = factory.apply(satellite);
+                SatelliteConnection connection = factory.apply(satellite);
                 connection.standBy();
                 connections.put(id, connection);
                 dialler.connect(connection);
@@ -49,7 +49,7 @@ final class Standbys {
     }
 
     void keepOnly(Set<Satellite> wanted) {
-        for (Connection connection : List.copyOf(connections.values())) {
+        for (SatelliteConnection connection : List.copyOf(connections.values())) {
             if (!wanted.contains(connection.satellite())) {
                 connections.remove(connection.satellite().nodeId());
                 connection.close(Reason.LEAVE, "the standby connection is no longer needed");
@@ -60,12 +60,12 @@ final class Standbys {
     /** Returns the number of connections that have completed their handshake. */
     int ready() {
         return (int)
-                connections.values().stream().filter(Connection::isStandingBy).count();
+                connections.values().stream().filter(SatelliteConnection::isStandingBy).count();
     }
 
     /** Returns whether the connection to a satellite has completed its handshake. */
     boolean isReady(int satellite) {
-        Connection connection = connections.get(satellite);
+        SatelliteConnection connection = connections.get(satellite);
         return connection != null && connection.isStandingBy();
     }
 
@@ -76,11 +76,11 @@ final class Standbys {
 
     /** Removes the connection to a satellite and passes its ownership to the caller. Returns null if there is none. */
     @Nullable
-    Connection take(int satellite) {
+    SatelliteConnection take(int satellite) {
         return connections.remove(satellite);
     }
 
-    void lost(Connection connection) {
+    void lost(SatelliteConnection connection) {
         int id = connection.satellite().nodeId();
         if (connections.remove(id, connection)) {
             backoffPolls.put(id, BACKOFF_POLLS);

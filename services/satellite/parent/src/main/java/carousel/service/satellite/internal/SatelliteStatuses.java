@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Lists the satellites with their state. Only the parent that connects to a satellite learns why that fails and when
  * the certificate expires, so the parents exchange these outcomes. Use it on the event loop only.
  */
-final class SatelliteList {
+final class SatelliteStatuses {
     /** Limits the size of the one notice per second, to about 20 KiB with typical reasons. */
     private static final int MAX_OUTCOMES_PER_NOTICE = 200;
 
@@ -31,7 +31,7 @@ final class SatelliteList {
 
     private final Map<Integer, Outcome> unsent = new LinkedHashMap<>();
 
-    SatelliteList(Roster roster) {
+    SatelliteStatuses(Roster roster) {
         this.roster = roster;
     }
 

@@ -23,20 +23,20 @@ import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.SubstituteLogger;
 
 @Timeout(60)
-class OutboxTest {
+class DeliveryQueueTest {
     private static final LocalNode LOCAL = new LocalNode("one", 1);
-    private static final Outbox.Timing QUICK = new Outbox.Timing(1, 2, 0);
+    private static final DeliveryQueue.Timing QUICK = new DeliveryQueue.Timing(1, 2, 0);
 
     private final LinkedBlockingQueue<Long> accepted = new LinkedBlockingQueue<>();
     private final LinkedBlockingQueue<SubstituteLoggingEvent> logged = new LinkedBlockingQueue<>();
     private final Logger log = new EventRecordingLogger(new SubstituteLogger("NOTIFY", logged, false), logged);
 
-    private Outbox outbox(Receiver receiver) {
-        return new Outbox("test", receiver, new AtomicLong()::incrementAndGet, QUICK, log);
+    private DeliveryQueue outbox(NotificationReceiver receiver) {
+        return new DeliveryQueue("test", receiver, new AtomicLong()::incrementAndGet, QUICK, log);
     }
 
     /** Holds the outbox's lock, so that the first attempt finds all events queued. */
-    private static void add(Outbox outbox, int count) {
+    private static void add(DeliveryQueue outbox, int count) {
         synchronized (outbox) {
             for (int i = 0; i < count; i++) {
                 outbox.add(new ClusterEvent.Link(LOCAL, 2, 0, true), Instant.EPOCH);
@@ -71,7 +71,7 @@ class OutboxTest {
     @EnumSource(names = {"UNAVAILABLE", "FAILED", "TIMED_OUT"})
     void receiverThatWasDownGetsAllEventsInOrder(Kind kind) throws InterruptedException {
         AtomicInteger retries = new AtomicInteger();
-        try (Outbox outbox = outbox(notification -> {
+        try (DeliveryQueue outbox = outbox(notification -> {
             if (notification.sequence() == 1) {
                 retries.incrementAndGet();
             }
@@ -88,7 +88,7 @@ class OutboxTest {
     @Test
     void losesNothingIfTheReceiverRecoversAtALaterEvent() throws InterruptedException {
         AtomicInteger attempts = new AtomicInteger();
-        try (Outbox outbox = outbox(notification -> {
+        try (DeliveryQueue outbox = outbox(notification -> {
             if (attempts.incrementAndGet() < 3) {
                 throw new DeliveryException(Kind.FAILED, "down");
             }
@@ -102,7 +102,7 @@ class OutboxTest {
     @ParameterizedTest
     @EnumSource(names = {"REJECTED", "FAILED", "TIMED_OUT"})
     void badEventIsDroppedAndLogged(Kind kind) throws InterruptedException {
-        try (Outbox outbox = outbox(notification -> {
+        try (DeliveryQueue outbox = outbox(notification -> {
             if (notification.sequence() == 2) {
                 throw new DeliveryException(kind, "bad");
             }
@@ -118,7 +118,7 @@ class OutboxTest {
 
     @Test
     void longRunOfBadEventsDoesNotBlockLaterOnes() throws InterruptedException {
-        try (Outbox outbox = outbox(notification -> {
+        try (DeliveryQueue outbox = outbox(notification -> {
             if (notification.sequence() <= 100) {
                 throw new DeliveryException(Kind.FAILED, "bad");
             }
@@ -132,14 +132,14 @@ class OutboxTest {
     @Test
     void survivesAnUnexpectedExceptionWithoutLoggingItsMessage() throws InterruptedException {
         CountDownLatch failures = new CountDownLatch(1);
-        Receiver receiver = notification -> {
+        NotificationReceiver receiver = notification -> {
             if (notification.sequence() == 1) {
                 failures.countDown();
                 throw new IllegalArgumentException("https://example.org/S3CRET");
             }
             accepted.add(notification.sequence());
         };
-        try (Outbox outbox = outbox(receiver)) {
+        try (DeliveryQueue outbox = outbox(receiver)) {
             add(outbox, 1);
             failures.await();
             add(outbox, 1);
@@ -152,18 +152,18 @@ class OutboxTest {
     void dropsOldestEventsWhenFull() throws InterruptedException {
         CountDownLatch isFull = new CountDownLatch(1);
         CountDownLatch isBusy = new CountDownLatch(1);
-        try (Outbox outbox = outbox(notification -> {
+        try (DeliveryQueue outbox = outbox(notification -> {
             isBusy.countDown();
             isFull.await();
             accepted.add(notification.sequence());
         })) {
             add(outbox, 1);
             isBusy.await();
-            add(outbox, Backlog.MAX_EVENTS + 5);
+            add(outbox, NotificationBacklog.MAX_EVENTS + 5);
             awaitLine("test has a backlog of 10000 events");
             isFull.countDown();
             assertEquals(List.of(1L), awaitAccepted(1));
-            assertEquals(range(7, Backlog.MAX_EVENTS + 6), awaitAccepted(Backlog.MAX_EVENTS));
+            assertEquals(range(7, NotificationBacklog.MAX_EVENTS + 6), awaitAccepted(NotificationBacklog.MAX_EVENTS));
         }
     }
 }

@@ -4,7 +4,7 @@ import carousel.api.sam.Application;
 import java.util.concurrent.CompletableFuture;
 
 /** Runs health checks for applications that do not talk to the supervisor. */
-public interface Probes {
+public interface HealthProbes {
     /**
      * Runs a health check. The future completes on any thread, with true if the application is healthy.
      *

@@ -21,22 +21,22 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** The parent's connection to one satellite, from the first connection attempt. Use it on the event loop only. */
-final class Connection implements LinkChannel.Listener {
+final class SatelliteConnection implements LinkChannel.Listener {
     /** Manages all connections of the parent. */
     interface Owner {
         Frame.ParentHello hello(int satelliteId);
 
         /** Signals that the satellite has been admitted. */
-        void joined(Connection connection);
+        void joined(SatelliteConnection connection);
 
-        SatelliteRequestHandler requestHandler(Connection connection);
+        SatelliteRequestHandler requestHandler(SatelliteConnection connection);
 
         /**
          * Signals that the connection attempt failed or the connection was lost.
          *
          * @param wasMember whether the satellite had been admitted
          */
-        void lost(Connection connection, boolean wasMember, String reason);
+        void lost(SatelliteConnection connection, boolean wasMember, String reason);
     }
 
     /** The number of one-second polls after which an incomplete connection setup is abandoned. */
@@ -78,7 +78,7 @@ final class Connection implements LinkChannel.Listener {
     /** Messages that the ring has not accepted yet. Reading is paused while there are any. */
     private final Queue<ByteBuffer> sendQueue = new ArrayDeque<>();
 
-    Connection(Satellite satellite, GroupRelay relay, Owner owner) {
+    SatelliteConnection(Satellite satellite, GroupRelay relay, Owner owner) {
         this.satellite = satellite;
         this.relay = relay;
         this.owner = owner;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Lets the supervisor start and kill processes and read their output. Use only on the supervisor's event loop. The
  * error texts of these methods do not end with a period.
  */
-public interface Host {
+public interface ProcessHost {
     /** Returns why the application cannot be started on this host, or null if it can. */
     @Nullable
     String problem(Application application);

@@ -4,8 +4,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import carousel.api.process.DaemonThreads;
-import carousel.service.notify.internal.Backlog.Entry;
 import carousel.service.notify.internal.DeliveryException.Kind;
+import carousel.service.notify.internal.NotificationBacklog.Entry;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
@@ -20,7 +20,7 @@ import org.slf4j.Logger;
  * The outbox then offers later events as well. If those fail too, it keeps everything. If the receiver accepts one, the
  * earlier events get a last attempt and are dropped if that fails.
  */
-final class Outbox implements AutoCloseable {
+final class DeliveryQueue implements AutoCloseable {
     private static final int MAX_LATER_EVENTS_PER_RETRY = 16;
     private static final int MAX_REASONS_PER_OUTAGE = 8;
     private static final long CLOSE_TIMEOUT_MILLIS = 2000;
@@ -42,14 +42,14 @@ final class Outbox implements AutoCloseable {
     }
 
     private final String name;
-    private final Receiver receiver;
+    private final NotificationReceiver receiver;
     private final LongSupplier sequence;
     private final Timing timing;
     private final Logger log;
     private final Thread thread;
 
     // Guarded by this.
-    private final Backlog backlog = new Backlog();
+    private final NotificationBacklog backlog = new NotificationBacklog();
     private final FeedbackGuard feedback = new FeedbackGuard();
     private final FloodGuard flood = new FloodGuard();
     private long overflowCount;
@@ -64,7 +64,7 @@ final class Outbox implements AutoCloseable {
      * @param name the receiver's name in the log
      * @param sequence returns the next sequence number
      */
-    Outbox(String name, Receiver receiver, LongSupplier sequence, Timing timing, Logger log) {
+    DeliveryQueue(String name, NotificationReceiver receiver, LongSupplier sequence, Timing timing, Logger log) {
         this.name = name;
         this.receiver = receiver;
         this.sequence = sequence;
@@ -89,7 +89,7 @@ final class Outbox implements AutoCloseable {
         }
         Notification notification = new Notification(event, time, nowNanos, sequence.getAsLong());
         if (backlog.add(new Entry(notification, mayBeFeedback)) && overflowCount++ == 0) {
-            log.warn("{} has a backlog of {} events, so the oldest are being dropped.", name, Backlog.MAX_EVENTS);
+            log.warn("{} has a backlog of {} events, so the oldest are being dropped.", name, NotificationBacklog.MAX_EVENTS);
         }
         notifyAll();
     }

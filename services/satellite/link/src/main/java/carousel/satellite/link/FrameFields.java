@@ -12,8 +12,8 @@ import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /** Encodes and decodes the field types that frames share. Input is validated, because it comes from another machine. */
-final class Fields {
-    private Fields() {}
+final class FrameFields {
+    private FrameFields() {}
 
     static void putText(ByteBuf out, String text) {
         putBytes(out, text.getBytes(StandardCharsets.UTF_8));

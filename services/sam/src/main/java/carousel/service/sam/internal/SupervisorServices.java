@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param lease the current lease
  * @param highestToken the highest fencing token that this or a previous supervisor of this process has seen
  */
-record NodeServices(
+record SupervisorServices(
         Supplier<@Nullable Icmap> map,
         Supplier<QuorumState> quorum,
         NodeLease lease,

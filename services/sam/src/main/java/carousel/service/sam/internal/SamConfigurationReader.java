@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Rereads the node's configuration after a change, once for each burst of changes. Use only on the supervisor's event
  * loop.
  */
-final class ConfigurationReader {
+final class SamConfigurationReader {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
     private final Node node;
@@ -22,7 +22,7 @@ final class ConfigurationReader {
     private boolean isReading;
     private boolean isOutdated;
 
-    ConfigurationReader(Node node, EventLoop loop, Consumer<ClusterConfiguration> reader) {
+    SamConfigurationReader(Node node, EventLoop loop, Consumer<ClusterConfiguration> reader) {
         this.node = node;
         this.loop = loop;
         this.reader = reader;

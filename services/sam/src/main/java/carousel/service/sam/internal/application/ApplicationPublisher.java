@@ -11,7 +11,7 @@ import java.util.Locale;
  * {@code resources.process.PID.*}, in libsam's order and with its values (services reference 6). PID is that of the
  * guard process, which runs next to the application. Use only on the supervisor's event loop.
  */
-final class StatusPublisher {
+final class ApplicationPublisher {
     private static final String PREFIX = "resources.process.";
     private static final String STOPPED = "stopped";
     private static final String RUNNING = "running";
@@ -26,7 +26,7 @@ final class StatusPublisher {
     private String publishedState = STOPPED;
     private long updatedNanos;
 
-    StatusPublisher(Application settings, SupervisorContext context) {
+    ApplicationPublisher(Application settings, SupervisorContext context) {
         this.settings = settings;
         this.context = context;
     }

@@ -18,11 +18,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Follows the outcomes of connection attempts into the list, the command's output and cmap. */
-class SatelliteListTest {
+class SatelliteStatusesTest {
     private static final Instant EXPIRY = Instant.parse("2031-03-01T09:00:00Z");
 
     private final Roster roster = TestRosters.of(2, 1000);
-    private final SatelliteList list = new SatelliteList(roster);
+    private final SatelliteStatuses list = new SatelliteStatuses(roster);
     private int notices;
 
     private SatelliteOverview poll() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unreachable satellites are not part of the load, because the parents take turns to retry them.
  */
-final class Placement {
+final class MovePlanner {
     /** How well a parent suits a satellite, in ascending order. */
     private enum Rank {
         DRAINING,
@@ -37,7 +37,7 @@ final class Placement {
      * @param receivers the parents that may take satellites
      * @param pins the parent of each pinned satellite
      */
-    Placement(Roster roster, Set<Integer> receivers, Map<Integer, Integer> pins) {
+    MovePlanner(Roster roster, Set<Integer> receivers, Map<Integer, Integer> pins) {
         this.roster = roster;
         this.receivers = receivers;
         this.pins = pins;

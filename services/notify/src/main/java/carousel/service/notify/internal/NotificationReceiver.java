@@ -1,7 +1,7 @@
 package carousel.service.notify.internal;
 
 /** A destination for events. A single thread calls all methods, and they may block. */
-interface Receiver extends AutoCloseable {
+interface NotificationReceiver extends AutoCloseable {
     /** Makes one attempt to deliver an event. */
     void send(Notification notification) throws DeliveryException, InterruptedException;
 

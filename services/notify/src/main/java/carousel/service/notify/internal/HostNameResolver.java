@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
  * Resolves the addresses of members to host names, as {@code corosync-notifyd} does. The name server often fails
  * together with a member, so the wait is limited.
  */
-final class HostNames {
+final class HostNameResolver {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
 
     private final UnaryOperator<String> resolver;
@@ -27,7 +27,7 @@ final class HostNames {
     private final Map<String, CompletableFuture<String>> lookups = new HashMap<>();
 
     /** @param resolver returns the name, or the address if there is none; may block */
-    HostNames(UnaryOperator<String> resolver, Executor executor, Duration timeout) {
+    HostNameResolver(UnaryOperator<String> resolver, Executor executor, Duration timeout) {
         this.resolver = resolver;
         this.executor = executor;
         this.timeout = timeout;

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The events that a receiver has not accepted yet, oldest first. Not thread-safe. */
-final class Backlog {
+final class NotificationBacklog {
     static final int MAX_EVENTS = 10_000;
 
     /**

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class PlacementTest {
+class MovePlannerTest {
     @Test
     void evensOutAnyLoadWithFewMoves() {
         for (int seed = 0; seed < 200; seed++) {
@@ -34,7 +34,7 @@ class PlacementTest {
     }
 
     private static boolean takeOne(Roster roster, int target) {
-        Satellite next = new Placement(roster, roster.parents(), Map.of()).next(target, satellite -> true);
+        Satellite next = new MovePlanner(roster, roster.parents(), Map.of()).next(target, satellite -> true);
         if (next != null) {
             roster.released(roster.holder(next.nodeId()), next.nodeId(), target);
             roster.held(target, next.nodeId());

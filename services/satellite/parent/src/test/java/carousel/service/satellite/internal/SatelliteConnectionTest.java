@@ -32,15 +32,15 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** A parent's end, with a satellite that says what the test wants. */
-class ConnectionTest {
+class SatelliteConnectionTest {
     private static final int ID = 1001;
 
     /** What the ring and the parent were told. */
     private final List<String> log = new ArrayList<>();
 
     private boolean ringIsFull;
-    private final Connection connection =
-            new Connection(new Satellite(ID, "edge", new InetSocketAddress(0), List.of()), new Relay(), new Parent());
+    private final SatelliteConnection connection =
+            new SatelliteConnection(new Satellite(ID, "edge", new InetSocketAddress(0), List.of()), new Relay(), new Parent());
     private final EmbeddedChannel wire = new EmbeddedChannel();
     private final LinkChannel channel = LinkChannel.of(wire, new ChannelInboundHandlerAdapter(), 1000, connection);
 
@@ -86,19 +86,19 @@ class ConnectionTest {
         }
     }
 
-    private final class Parent implements Connection.Owner {
+    private final class Parent implements SatelliteConnection.Owner {
         @Override
         public Frame.ParentHello hello(int satelliteId) {
             return new Frame.ParentHello(1, "cluster", 2, satelliteId, true, RingId.NONE, List.of(2));
         }
 
         @Override
-        public void joined(Connection joined) {
+        public void joined(SatelliteConnection joined) {
             log.add("joined");
         }
 
         @Override
-        public SatelliteRequestHandler requestHandler(Connection asking) {
+        public SatelliteRequestHandler requestHandler(SatelliteConnection asking) {
             return new SatelliteRequestHandler(
                     new ManualLoop(),
                     new SatelliteRequestHandler.Services() {},
@@ -107,7 +107,7 @@ class ConnectionTest {
         }
 
         @Override
-        public void lost(Connection lost, boolean wasMember, String reason) {
+        public void lost(SatelliteConnection lost, boolean wasMember, String reason) {
             log.add((wasMember ? "lost: " : "failed: ") + reason);
         }
     }
@@ -269,7 +269,7 @@ class ConnectionTest {
         private static final int COUNT = 300;
 
         private final ManualLoop loop = new ManualLoop();
-        private final Map<Integer, Connection> connections = new HashMap<>();
+        private final Map<Integer, SatelliteConnection> connections = new HashMap<>();
         private final List<Integer> all = IntStream.range(0, COUNT).boxed().toList();
         private final List<EmbeddedChannel> wires =
                 all.stream().map(this::connect).toList();
@@ -277,7 +277,7 @@ class ConnectionTest {
 
         private EmbeddedChannel connect(int id) {
             EmbeddedChannel own = new EmbeddedChannel();
-            Connection made = new Connection(
+            SatelliteConnection made = new SatelliteConnection(
                     new Satellite(id, "edge", new InetSocketAddress(0), List.of()), new Relay(), new Parent());
             made.opened(LinkChannel.of(own, new ChannelInboundHandlerAdapter(), 1 << 20, made));
             connections.put(id, made);

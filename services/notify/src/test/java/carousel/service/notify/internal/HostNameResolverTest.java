@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class HostNamesTest {
+class HostNameResolverTest {
     private static final String ADDRESS = "192.0.2.1";
 
     @Test
     void keepsTheLastKnownNameWhenALookupFails() {
         Queue<String> answers = new ArrayDeque<>(List.of(ADDRESS, "one.example", ADDRESS, "renamed.example"));
-        HostNames names = new HostNames(address -> answers.remove(), Runnable::run, Duration.ofMinutes(1));
+        HostNameResolver names = new HostNameResolver(address -> answers.remove(), Runnable::run, Duration.ofMinutes(1));
         for (String expected : List.of(ADDRESS, "one.example", "one.example", "renamed.example")) {
             assertEquals(expected, names.of(ADDRESS).join());
         }
@@ -25,7 +25,7 @@ class HostNamesTest {
     @Test
     void stalledLookupYieldsTheAddressAndIsNotRepeated() {
         Queue<Runnable> stalled = new ArrayDeque<>();
-        HostNames names = new HostNames(address -> "one.example", stalled::add, Duration.ofMillis(1));
+        HostNameResolver names = new HostNameResolver(address -> "one.example", stalled::add, Duration.ofMillis(1));
         assertEquals(ADDRESS, names.of(ADDRESS).join());
         assertEquals(ADDRESS, names.of(ADDRESS).join());
         assertEquals(1, stalled.size());

@@ -18,7 +18,7 @@ import java.util.Set;
  * @param entries the sender's applications, by name
  * @param acknowledged the pending claims that the sender has seen
  */
-record Report(long highestToken, boolean isLeaving, Map<String, Entry> entries, Set<Claim> acknowledged) {
+record PlacementReport(long highestToken, boolean isLeaving, Map<String, Entry> entries, Set<Claim> acknowledged) {
     private static final int VERSION = 1;
 
     /**
@@ -70,7 +70,7 @@ record Report(long highestToken, boolean isLeaving, Map<String, Entry> entries, 
     }
 
     /** Decodes a message. Ignores trailing bytes, so that a later release can append fields. */
-    static Report decode(ByteBuffer message) throws IOException {
+    static PlacementReport decode(ByteBuffer message) throws IOException {
         try {
             return read(new Decoder(message));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
@@ -78,7 +78,7 @@ record Report(long highestToken, boolean isLeaving, Map<String, Entry> entries, 
         }
     }
 
-    private static Report read(Decoder in) throws IOException {
+    private static PlacementReport read(Decoder in) throws IOException {
         int version = in.getUnsignedByte();
         if (version != VERSION) {
             throw new IOException("its format version is " + version + ", expected " + VERSION);
@@ -101,7 +101,7 @@ record Report(long highestToken, boolean isLeaving, Map<String, Entry> entries, 
         for (int left = in.getUnsignedShort(); left > 0; left--) {
             acknowledged.add(new Claim(in.getInt(), token(in, highestToken)));
         }
-        return new Report(highestToken, isLeaving, entries, acknowledged);
+        return new PlacementReport(highestToken, isLeaving, entries, acknowledged);
     }
 
     private static Availability availability(Decoder in) throws IOException {

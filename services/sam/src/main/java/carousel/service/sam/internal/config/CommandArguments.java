@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Splits and quotes command lines like a shell, but without expansions or operators. */
-final class CommandLine {
+final class CommandArguments {
     private static final String PLAIN = "[a-zA-Z0-9_@%+=:,./-]+";
     private static final String ESCAPABLE_IN_DOUBLE_QUOTES = "\"\\$`";
 
-    private CommandLine() {}
+    private CommandArguments() {}
 
     /**
      * Splits a line at whitespace that is not quoted or escaped.
