@@ -1,5 +1,6 @@
 package carousel.service.satellite.internal;
 
+import carousel.service.satellite.internal.config.RebalanceSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

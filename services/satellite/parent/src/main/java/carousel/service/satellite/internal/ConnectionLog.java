@@ -1,6 +1,7 @@
 package carousel.service.satellite.internal;
 
 import carousel.satellite.link.CertificateExpiry;
+import carousel.service.satellite.internal.config.Satellite;
 import carousel.text.log.LogLimiter;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,7 @@
 package carousel.service.satellite.internal;
 
+import carousel.service.satellite.internal.config.Satellite;
+import carousel.service.satellite.internal.roster.Roster;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

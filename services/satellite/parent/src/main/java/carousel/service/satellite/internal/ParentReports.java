@@ -2,6 +2,9 @@ package carousel.service.satellite.internal;
 
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.api.satellite.SatelliteOverview.Rebalancing.State;
+import carousel.service.satellite.internal.config.RebalanceSettings;
+import carousel.service.satellite.internal.roster.Notice;
+import carousel.service.satellite.internal.roster.Roster;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

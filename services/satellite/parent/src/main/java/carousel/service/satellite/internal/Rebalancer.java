@@ -1,6 +1,11 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
+import carousel.service.satellite.internal.config.RebalanceSettings;
+import carousel.service.satellite.internal.config.Satellite;
+import carousel.service.satellite.internal.roster.Notice;
+import carousel.service.satellite.internal.roster.Roster;
+import carousel.service.satellite.internal.roster.RosterMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package carousel.service.satellite.internal;
 
 import carousel.api.cfg.AddressSource;
 import carousel.api.loop.EventLoop;
+import carousel.service.satellite.internal.config.Satellite;
 import carousel.text.log.Futures;
 import java.net.InetAddress;
 import java.util.List;

@@ -10,6 +10,7 @@ import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.PeerText;
 import carousel.satellite.link.Result;
+import carousel.service.satellite.internal.config.Satellite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;

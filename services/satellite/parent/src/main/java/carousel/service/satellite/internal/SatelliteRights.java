@@ -7,6 +7,7 @@ import carousel.api.cmap.CmapValue;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.PeerText;
 import carousel.satellite.link.ReadablePrefixes;
+import carousel.service.satellite.internal.config.Satellite;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

@@ -11,6 +11,7 @@ import carousel.api.totem.RingId;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkSecurity;
+import carousel.service.satellite.internal.config.SatelliteSettings;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

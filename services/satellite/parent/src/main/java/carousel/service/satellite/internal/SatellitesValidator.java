@@ -3,6 +3,7 @@ package carousel.service.satellite.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SectionValidator;
 import carousel.satellite.link.LinkSecurity;
+import carousel.service.satellite.internal.config.SatelliteSettings;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;

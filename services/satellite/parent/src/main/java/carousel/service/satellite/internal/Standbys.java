@@ -1,6 +1,8 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.cpg.GroupChange.Reason;
+import carousel.service.satellite.internal.config.RebalanceSettings;
+import carousel.service.satellite.internal.config.Satellite;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Standbys {
     /** The maximum number of handshakes that may be in progress at the same time. */
-    static final int MAX_CONCURRENT_CONNECTS = 16;
+    private static final int MAX_CONCURRENT_CONNECTS = RebalanceSettings.MAX_MOVES_PER_SECOND;
 
     /** The number of polls to wait before reconnecting to a satellite whose connection ended. */
     private static final int BACKOFF_POLLS = 10;

@@ -3,6 +3,7 @@ package carousel.service.satellite.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.itest.doubles.ManualLoop;
+import carousel.service.satellite.internal.config.Satellite;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

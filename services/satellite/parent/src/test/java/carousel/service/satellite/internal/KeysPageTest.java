@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itest.doubles.ManualPage;
+import carousel.service.satellite.internal.config.Satellite;
+import carousel.service.satellite.internal.config.SatelliteSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,13 @@
 package carousel.service.satellite.internal;
 
-import static carousel.service.satellite.internal.TestRosters.FIRST;
+import static carousel.service.satellite.internal.roster.TestRosters.FIRST;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.service.satellite.internal.config.Satellite;
+import carousel.service.satellite.internal.roster.Roster;
+import carousel.service.satellite.internal.roster.TestRosters;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,12 @@
 package carousel.service.satellite.internal;
 
-import static carousel.service.satellite.internal.TestRosters.FIRST;
+import static carousel.service.satellite.internal.roster.TestRosters.FIRST;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.service.satellite.internal.config.RebalanceSettings;
+import carousel.service.satellite.internal.roster.Notice;
+import carousel.service.satellite.internal.roster.Roster;
+import carousel.service.satellite.internal.roster.TestRosters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

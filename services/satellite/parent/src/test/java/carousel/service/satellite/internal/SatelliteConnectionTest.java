@@ -16,6 +16,7 @@ import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.Result;
+import carousel.service.satellite.internal.config.Satellite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;

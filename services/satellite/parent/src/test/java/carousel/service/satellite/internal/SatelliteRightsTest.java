@@ -17,6 +17,7 @@ import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.ReadablePrefixes;
 import carousel.satellite.link.Result;
+import carousel.service.satellite.internal.config.Satellite;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

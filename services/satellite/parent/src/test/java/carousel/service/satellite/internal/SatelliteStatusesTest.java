@@ -1,6 +1,6 @@
 package carousel.service.satellite.internal;
 
-import static carousel.service.satellite.internal.TestRosters.FIRST;
+import static carousel.service.satellite.internal.roster.TestRosters.FIRST;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -11,6 +11,9 @@ import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.api.satellite.SatelliteStatus.State;
 import carousel.itest.doubles.FakeIcmap;
+import carousel.service.satellite.internal.roster.Notice;
+import carousel.service.satellite.internal.roster.Roster;
+import carousel.service.satellite.internal.roster.TestRosters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

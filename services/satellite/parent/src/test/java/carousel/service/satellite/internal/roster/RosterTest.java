@@ -1,9 +1,10 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.roster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.service.satellite.internal.config.Satellite;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.roster;
 
 import carousel.api.satellite.SatelliteStatus;
 import java.time.Instant;
@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A message between parents that release 0.2.0 ignores. It must therefore never change the {@link Roster}. */
-sealed interface Notice {
+public sealed interface Notice {
     /**
      * The sender's part in rebalancing. It replaces the sender's previous report.
      *
@@ -19,7 +19,7 @@ sealed interface Notice {
     record Report(boolean isEnabled, boolean isReady, Map<Integer, Integer> departures, Set<Integer> pinned)
             implements Notice {
         /** Returns whether the sender has started or stopped taking part since its previous report. */
-        boolean changesParticipation(@Nullable Report previous) {
+        public boolean changesParticipation(@Nullable Report previous) {
             return previous == null || previous.isEnabled != isEnabled || previous.isReady != isReady;
         }
     }
@@ -42,7 +42,7 @@ sealed interface Notice {
             SatelliteStatus.State state,
             String reason,
             @Nullable Instant certificateExpiry) {
-        boolean isConnected() {
+        public boolean isConnected() {
             return state == SatelliteStatus.State.CONNECTED;
         }
     }

@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.roster;
 
 import carousel.api.satellite.SatelliteStatus.State;
 import carousel.satellite.link.PeerText;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Parents of release 0.2.0 log a warning for each message of an unknown kind. The prefix and the padding therefore
  * make a notice a well-formed {@link RosterMessage} that has no effect: RESUME for node 0, which does not exist.
  */
-final class NoticeCodec {
+public final class NoticeCodec {
     private static final byte[] PREFIX =
             RosterMessage.of(RosterMessage.Kind.RESUME, 0, List.of()).bytes().array();
     private static final int VERSION = 1;
@@ -43,7 +43,7 @@ final class NoticeCodec {
                 && message.slice(message.position(), PREFIX.length).equals(ByteBuffer.wrap(PREFIX));
     }
 
-    static ByteBuffer encode(Notice notice) {
+    public static ByteBuffer encode(Notice notice) {
         Encoder out = new Encoder().putRaw(PREFIX).putByte(VERSION);
         writeBody(out, notice);
         return out.putRaw(new byte[Math.floorMod(PREFIX.length - out.size(), Integer.BYTES)])
@@ -89,7 +89,7 @@ final class NoticeCodec {
      * @return null if the version or type is unknown
      * @throws IllegalArgumentException if the message is malformed
      */
-    static @Nullable Notice decode(ByteBuffer message) {
+    public static @Nullable Notice decode(ByteBuffer message) {
         Decoder in = new Decoder(message.duplicate().position(message.position() + PREFIX.length));
         try {
             if (in.getUnsignedByte() != VERSION) {

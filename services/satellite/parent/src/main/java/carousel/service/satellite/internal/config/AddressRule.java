@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.config;
 
 import io.netty.util.NetUtil;
 import java.math.BigInteger;

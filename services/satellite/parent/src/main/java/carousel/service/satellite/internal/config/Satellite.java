@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.config;
 
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -9,18 +9,18 @@ import java.util.List;
  * @param nodeId its id, which no ring node has
  * @param address the address on which it listens
  * @param parents its preferred parents; empty if it has no preference
- * @param grants its rights in addition to the defaults of {@link SatelliteRights}
+ * @param grants its rights in addition to the default rights of every satellite
  */
-record Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents, Grants grants)
+public record Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents, Grants grants)
         implements Comparable<Satellite> {
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     /** The cmap prefixes of {@code cmap_read} and {@code cmap_write}. The empty prefix stands for all keys. */
-    record Grants(List<String> read, List<String> write) {
-        static final Grants NONE = new Grants(List.of(), List.of());
+    public record Grants(List<String> read, List<String> write) {
+        public static final Grants NONE = new Grants(List.of(), List.of());
     }
 
-    Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents) {
+    public Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents) {
         this(nodeId, name, address, parents, Grants.NONE);
     }
 
@@ -28,13 +28,13 @@ record Satellite(int nodeId, String name, InetSocketAddress address, List<Intege
      * Returns the rendezvous hash of this satellite and a parent. It is not negative, is the same on all nodes, and is
      * higher for a preferred parent than for any other.
      */
-    long weight(int parent) {
+    public long weight(int parent) {
         long mixed = (((long) nodeId << Integer.SIZE) + parent) * GOLDEN_RATIO;
         mixed = (mixed ^ (mixed >>> Integer.SIZE)) * GOLDEN_RATIO;
         return (mixed >>> Integer.SIZE) + (parents.contains(parent) ? 1L << Integer.SIZE : 0);
     }
 
-    String hostAndPort() {
+    public String hostAndPort() {
         String host = address.getHostString();
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }

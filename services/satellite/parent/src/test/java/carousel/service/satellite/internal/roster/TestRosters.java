@@ -1,18 +1,19 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.roster;
 
+import carousel.service.satellite.internal.config.Satellite;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** Builds rosters for tests. */
-final class TestRosters {
-    static final int FIRST = 1001;
+public final class TestRosters {
+    public static final int FIRST = 1001;
 
     private TestRosters() {}
 
     /** Returns a complete roster with parents from 1, in which no satellite is connected. */
-    static Roster of(int parents, int satellites) {
+    public static Roster of(int parents, int satellites) {
         TreeMap<Integer, Satellite> all = new TreeMap<>();
         for (int id = FIRST; id < FIRST + satellites; id++) {
             all.put(id, new Satellite(id, "s" + id, InetSocketAddress.createUnresolved("host", id), List.of()));

@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.roster;
 
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
@@ -7,7 +7,7 @@ import carousel.api.cpg.InternalGroupChange;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
-import carousel.service.satellite.internal.RosterMessage.Kind;
+import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import carousel.text.group.RejoiningSession;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
@@ -21,12 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The process group through which parents agree on which of them serves each satellite. Event loop only. */
-final class ParentGroup implements InternalGroupListener, AutoCloseable {
+public final class ParentGroup implements InternalGroupListener, AutoCloseable {
     private static final String GROUP = InternalGroup.SATELLITES.groupName();
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
     /** The local parent, which connects to and releases satellites as the {@link Roster} assigns them. */
-    interface Owner {
+    public interface Owner {
         /** Returns the satellites that are connected to this node. */
         Collection<Integer> held();
 
@@ -57,7 +57,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
     /** The messages to send at the end of the current event loop iteration, in order. */
     private final ArrayDeque<RosterMessage> unsent = new ArrayDeque<>();
 
-    ParentGroup(int nodeId, EventLoop loop, Cpg cpg, Roster roster, Owner owner) {
+    public ParentGroup(int nodeId, EventLoop loop, Cpg cpg, Roster roster, Owner owner) {
         this.nodeId = nodeId;
         this.loop = loop;
         this.roster = roster;
@@ -67,7 +67,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
     }
 
     /** Sends a message about one satellite. Consecutive messages of the same kind are merged. */
-    void send(Kind kind, int argument, int satellite) {
+    public void send(Kind kind, int argument, int satellite) {
         RosterMessage last = unsent.peekLast();
         if (last != null && last.kind() == kind && last.argument() == argument) {
             unsent.removeLast();
@@ -78,7 +78,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
     }
 
     /** Sends a message to all parents, including this one. */
-    void send(RosterMessage message) {
+    public void send(RosterMessage message) {
         if (unsent.isEmpty()) {
             loop.execute(this::sendQueued);
         }
@@ -86,7 +86,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
     }
 
     /** Sends a notice to all parents, after the queued messages. */
-    void send(Notice notice) {
+    public void send(Notice notice) {
         sendQueued();
         multicast(NoticeCodec.encode(notice), "a notice");
     }
@@ -108,7 +108,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
     }
 
     /** Sends this node's complete state to all parents. Call it after a change that has no message type of its own. */
-    void sendState() {
+    public void sendState() {
         send(RosterMessage.of(Kind.STATE, owner.isDraining() ? 1 : 0, owner.held()));
     }
 

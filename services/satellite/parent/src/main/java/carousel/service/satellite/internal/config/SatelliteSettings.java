@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.config;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
  * @param satellites the satellites by node id
  * @param problems an error message for each section or key that was skipped
  */
-record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSettings rebalance, List<String> problems) {
+public record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSettings rebalance, List<String> problems) {
     static final String SECTION = "satellites.";
 
     /** The upper limit for node ids, ports and the number of satellites in one section. */
@@ -46,14 +46,14 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSett
     private static final Pattern CMAP_PREFIX = Pattern.compile("[A-Za-z0-9._/:-]+");
 
     /** Parses the satellites of a configuration. Invalid sections are skipped. */
-    static SatelliteSettings of(ClusterConfiguration configuration) {
+    public static SatelliteSettings of(ClusterConfiguration configuration) {
         return of(
                 configuration.keys(),
                 configuration.nodes().stream().map(NodeConfiguration::nodeId).collect(Collectors.toSet()));
     }
 
     /** {@code members} are the ids of the ring's nodes, which no satellite may have. */
-    static SatelliteSettings of(NavigableMap<String, String> allKeys, Set<Integer> members) {
+    public static SatelliteSettings of(NavigableMap<String, String> allKeys, Set<Integer> members) {
         NavigableMap<String, String> keys = allKeys.subMap(SECTION, true, "satellites/", false);
         Set<String> sections = new LinkedHashSet<>();
         for (String key : keys.keySet()) {
@@ -95,7 +95,7 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSett
         return new RebalanceSettings(
                 section.flag("rebalance", true),
                 section.number("rebalance_delay", defaults.delaySeconds(), 1, RebalanceSettings.MAX_DELAY_SECONDS),
-                section.number("rebalance_rate", defaults.movesPerSecond(), 1, Standbys.MAX_CONCURRENT_CONNECTS));
+                section.number("rebalance_rate", defaults.movesPerSecond(), 1, RebalanceSettings.MAX_MOVES_PER_SECOND));
     }
 
     /** Returns a reader for the keys under a prefix, which is left out of their names. */

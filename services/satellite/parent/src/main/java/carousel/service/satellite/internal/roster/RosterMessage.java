@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.roster;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,8 +11,8 @@ import java.util.List;
  * @param argument for {@link Kind#STATE}, 1 if the sender is draining; for {@link Kind#RELEASED}, the new parent, or 0
  *     for any
  */
-record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
-    enum Kind {
+public record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
+    public enum Kind {
         /** Exactly these satellites are connected to the sender. */
         STATE(0),
         /** These satellites have connected to the sender. */
@@ -50,7 +50,7 @@ record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
 
     private static final int HEADER = 5;
 
-    static RosterMessage of(Kind kind, int argument, Collection<Integer> satellites) {
+    public static RosterMessage of(Kind kind, int argument, Collection<Integer> satellites) {
         return new RosterMessage(kind, argument, List.copyOf(satellites));
     }
 
@@ -60,7 +60,7 @@ record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
         return of(kind, argument, more);
     }
 
-    ByteBuffer bytes() {
+    public ByteBuffer bytes() {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER + satellites.size() * Integer.BYTES);
         bytes.put((byte) kind.number).putInt(argument);
         satellites.forEach(bytes::putInt);
@@ -72,7 +72,7 @@ record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
      *
      * @throws IllegalArgumentException if the message is malformed
      */
-    static RosterMessage read(ByteBuffer message) {
+    public static RosterMessage read(ByteBuffer message) {
         ByteBuffer bytes = message.duplicate();
         if (bytes.remaining() < HEADER || (bytes.remaining() - HEADER) % Integer.BYTES != 0) {
             throw new IllegalArgumentException("invalid length of " + bytes.remaining() + " bytes");

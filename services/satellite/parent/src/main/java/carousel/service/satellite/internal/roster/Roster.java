@@ -1,5 +1,6 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.roster;
 
+import carousel.service.satellite.internal.config.Satellite;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * with the fewest satellites. An orphan, whose parent has left, goes to the parent that has a standby connection to it,
  * as long as the load stays even.
  */
-final class Roster {
+public final class Roster {
     private SortedMap<Integer, Satellite> satellites;
     private final SortedSet<Integer> parents = new TreeSet<>();
     /** The parents that have reported their state since the last parent joined. */
@@ -47,22 +48,21 @@ final class Roster {
     /** The parents that failed to reach each satellite. Cleared together with {@code connectors}. */
     private final Map<Integer, Set<Integer>> unable = new HashMap<>();
 
-    Roster(SortedMap<Integer, Satellite> satellites) {
+    public Roster(SortedMap<Integer, Satellite> satellites) {
         this.satellites = satellites;
     }
 
     /** Replaces the configured satellites. A call of {@link #state} must follow. */
-    void configure(SortedMap<Integer, Satellite> newSatellites) {
+    public void configure(SortedMap<Integer, Satellite> newSatellites) {
         satellites = newSatellites;
     }
 
-    SortedMap<Integer, Satellite> satellites() {
+    public SortedMap<Integer, Satellite> satellites() {
         return satellites;
     }
 
     /** Returns the satellite with this id, or null if it is not configured. */
-    @Nullable
-    Satellite satellite(int nodeId) {
+    public @Nullable Satellite satellite(int nodeId) {
         return satellites.get(nodeId);
     }
 
@@ -71,7 +71,7 @@ final class Roster {
      *
      * @param hasNewParent whether a parent has joined, in which case every parent reports its state again
      */
-    void parents(Collection<Integer> present, boolean hasNewParent) {
+    public void parents(Collection<Integer> present, boolean hasNewParent) {
         if (!parents.equals(new TreeSet<>(present))) {
             unable.clear(); // forget failed attempts, because the network may have changed
         }
@@ -98,7 +98,7 @@ final class Roster {
     }
 
     /** Replaces everything known about a parent with its reported state. */
-    void state(int parent, boolean isDraining, Collection<Integer> held) {
+    public void state(int parent, boolean isDraining, Collection<Integer> held) {
         known.add(parent);
         connectors.clear();
         orphans.clear();
@@ -109,7 +109,7 @@ final class Roster {
     }
 
     /** Sets whether a parent is draining, that is, handing over its satellites and accepting no new ones. */
-    void drain(int parent, boolean isDraining) {
+    public void drain(int parent, boolean isDraining) {
         if (isDraining) {
             draining.add(parent);
             connectors.values().removeIf(connector -> connector == parent);
@@ -118,7 +118,7 @@ final class Roster {
         }
     }
 
-    void held(int parent, int satellite) {
+    public void held(int parent, int satellite) {
         claim(parent, satellite);
         connectors.remove(satellite);
         requestedParents.remove(satellite);
@@ -130,7 +130,7 @@ final class Roster {
      *
      * @param next the requested new parent; 0 for any
      */
-    void released(int parent, int satellite, int next) {
+    public void released(int parent, int satellite, int next) {
         unclaim(parent, satellite);
         if (parents.contains(next)) {
             requestedParents.put(satellite, next);
@@ -161,11 +161,11 @@ final class Roster {
         connectors.remove(satellite, parent);
     }
 
-    SortedSet<Integer> parents() {
+    public SortedSet<Integer> parents() {
         return new TreeSet<>(parents);
     }
 
-    boolean isParent(int node) {
+    public boolean isParent(int node) {
         return parents.contains(node);
     }
 
@@ -177,36 +177,36 @@ final class Roster {
     /**
      * Returns whether all parents have reported their state. Until then no parent connects to or releases a satellite.
      */
-    boolean isComplete() {
+    public boolean isComplete() {
         return !parents.isEmpty() && known.containsAll(parents);
     }
 
     /** Returns the satellite's parent, or 0 if it has none. */
-    int holder(int satellite) {
+    public int holder(int satellite) {
         return holders.getOrDefault(satellite, 0);
     }
 
     /** Returns the parent that is to connect to the satellite, or 0. */
-    int connector(int satellite) {
+    public int connector(int satellite) {
         return connectors.getOrDefault(satellite, 0);
     }
 
     /** Returns the parent to which the satellite is being moved, or 0. */
-    int requestedParent(int satellite) {
+    public int requestedParent(int satellite) {
         return requestedParents.getOrDefault(satellite, 0);
     }
 
-    boolean isDraining(int parent) {
+    public boolean isDraining(int parent) {
         return draining.contains(parent);
     }
 
     /** Returns the parent of each satellite that has one. */
-    SortedMap<Integer, Integer> holders() {
+    public SortedMap<Integer, Integer> holders() {
         return new TreeMap<>(holders);
     }
 
     /** Returns the satellites that are connected or assigned to this parent. No other parent tries to take them. */
-    SortedSet<Integer> of(int parent) {
+    public SortedSet<Integer> of(int parent) {
         if (isComplete()) {
             chooseConnectors();
         }
@@ -245,7 +245,7 @@ final class Roster {
     }
 
     /** Returns the satellites of other parents for which this parent is the standby. */
-    SortedSet<Satellite> standbySatellites(int parent) {
+    public SortedSet<Satellite> standbySatellites(int parent) {
         SortedSet<Satellite> result = new TreeSet<>();
         for (Satellite satellite : satellites.values()) {
             if (holders.containsKey(satellite.nodeId()) && standby(satellite) == parent) {
@@ -311,7 +311,7 @@ final class Roster {
      * Returns the fewest moves that even out the parents' numbers of satellites, to a difference of at most one. The
      * result maps each satellite to move to its new parent. Satellites with preferred parents are not moved.
      */
-    SortedMap<Integer, Integer> spread() {
+    public SortedMap<Integer, Integer> spread() {
         List<Integer> eligible =
                 parents.stream().filter(parent -> !draining.contains(parent)).toList();
         TreeMap<Integer, Integer> free = new TreeMap<>(holders);

@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.roster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.doubles.SimulatedGroup;
-import carousel.service.satellite.internal.RosterMessage.Kind;
+import carousel.service.satellite.internal.config.Satellite;
+import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
