@@ -186,6 +186,10 @@ public final class ParentGroup implements InternalGroupListener, AutoCloseable {
             case HELD, RELEASED, UNABLE, MOVE, SPREAD -> {}
         }
         owner.requestReceived(message);
+        if (message.kind() == Kind.STATE && parent == nodeId && roster.isDraining(nodeId) != owner.isDraining()) {
+            // A DRAIN or RESUME was delivered while this state was in flight, which has just undone it in all rosters.
+            sendState();
+        }
         owner.changed();
     }
 
