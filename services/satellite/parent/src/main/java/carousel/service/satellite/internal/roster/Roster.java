@@ -77,17 +77,18 @@ public final class Roster {
         }
         parents.clear();
         parents.addAll(present);
+        // The rosters disagree about the satellites of a parent that has left before it reported its state.
+        holders.forEach((satellite, holder) -> {
+            if (!parents.contains(holder) && known.contains(holder)) {
+                orphans.add(satellite);
+            }
+        });
         if (hasNewParent) {
             known.clear();
             requestedParents.clear();
         }
         known.retainAll(parents);
         draining.retainAll(parents);
-        holders.forEach((satellite, holder) -> {
-            if (!parents.contains(holder)) {
-                orphans.add(satellite);
-            }
-        });
         for (int satellite : List.copyOf(claims.keySet())) {
             List.copyOf(claims.getOrDefault(satellite, List.of())).stream()
                     .filter(parent -> !parents.contains(parent))

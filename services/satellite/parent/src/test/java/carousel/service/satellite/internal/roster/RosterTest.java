@@ -186,6 +186,23 @@ class RosterTest {
     }
 
     @Test
+    void oldAndNewRostersAgreeIfAParentLeavesBeforeItReportsItsState() {
+        Roster old = new Roster(satellites(20));
+        meet(old, 1, 2);
+        connectAll(old, 1, 2);
+        List<Integer> ofFirst = List.copyOf(old.of(1));
+        Roster fresh = new Roster(satellites(20));
+        for (Roster roster : List.of(old, fresh)) {
+            roster.parents(List.of(1, 2, 3, 4), true);
+            roster.state(1, false, ofFirst);
+            roster.state(3, false, List.of());
+            roster.state(4, false, List.of());
+            roster.parents(List.of(1, 3, 4), false);
+        }
+        assertEquals(old.of(3), fresh.of(3));
+    }
+
+    @Test
     void standbyIsPreferredParentThatIsNotDraining() {
         Roster roster = new Roster(satellites(20, 2, 3));
         meet(roster, 1, 2, 3);
