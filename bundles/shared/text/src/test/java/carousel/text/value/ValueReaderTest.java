@@ -63,7 +63,8 @@ class ValueReaderTest {
         assertThrows(IOException.class, () -> reader(Source.REPLICATED, "on").flag("a", false));
         assertEquals(5, reader(Source.REPLICATED, "000000005").number("a", 1, 1, 9));
         for (String text : List.of("+5", "0000000005")) {
-            assertThrows(IOException.class, () -> reader(Source.REPLICATED, text).number("a", 1, 1, 9));
+            assertThrows(
+                    IOException.class, () -> reader(Source.REPLICATED, text).number("a", 1, 1, 9));
         }
         assertEquals(List.of("x\ty", "z"), reader(Source.REPLICATED, ",x\ty, z").list("a", ""));
         assertEquals(List.of("x", "y", "z"), reader(Source.SECTION, ",x\ty, z").list("a", ""));
