@@ -170,7 +170,7 @@ final class SnmpReceiver implements NotificationReceiver {
             target.setVersion(SnmpConstants.version3);
         }
         target.setTimeout(RESPONSE_TIMEOUT_MILLIS);
-        target.setRetries(0); // Outbox does the retries
+        target.setRetries(0); // DeliveryQueue does the retries
         return target;
     }
 
