@@ -89,7 +89,10 @@ final class DeliveryQueue implements AutoCloseable {
         }
         Notification notification = new Notification(event, time, nowNanos, sequence.getAsLong());
         if (backlog.add(new Entry(notification, mayBeFeedback)) && overflowCount++ == 0) {
-            log.warn("{} has a backlog of {} events, so the oldest are being dropped.", name, NotificationBacklog.MAX_EVENTS);
+            log.warn(
+                    "{} has a backlog of {} events, so the oldest are being dropped.",
+                    name,
+                    NotificationBacklog.MAX_EVENTS);
         }
         notifyAll();
     }

@@ -16,7 +16,8 @@ class HostNameResolverTest {
     @Test
     void keepsTheLastKnownNameWhenALookupFails() {
         Queue<String> answers = new ArrayDeque<>(List.of(ADDRESS, "one.example", ADDRESS, "renamed.example"));
-        HostNameResolver names = new HostNameResolver(address -> answers.remove(), Runnable::run, Duration.ofMinutes(1));
+        HostNameResolver names =
+                new HostNameResolver(address -> answers.remove(), Runnable::run, Duration.ofMinutes(1));
         for (String expected : List.of(ADDRESS, "one.example", "one.example", "renamed.example")) {
             assertEquals(expected, names.of(ADDRESS).join());
         }

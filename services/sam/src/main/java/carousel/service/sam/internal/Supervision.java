@@ -23,7 +23,8 @@ final class Supervision {
     private final Singletons singletons;
 
     /** Prepares the directory and opens the socket for the applications. */
-    Supervision(Path directory, Path runtimeDirectory, SupervisorLoop loop, SupervisorServices services) throws IOException {
+    Supervision(Path directory, Path runtimeDirectory, SupervisorLoop loop, SupervisorServices services)
+            throws IOException {
         host = new LocalHost(directory, runtimeDirectory);
         probes = new LocalProbes(host);
         userSockets = new UserSockets(host, loop, this::supervisor);

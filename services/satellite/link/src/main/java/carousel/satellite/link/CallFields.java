@@ -113,7 +113,8 @@ final class CallFields {
             }
             case 4 -> new Result.Votes(VoteFields.info(in));
             case 5 -> new Result.Nodes(FrameFields.list(in, MIN_NODE_BYTES, VoteFields::node));
-            case 6 -> new Result.Addresses(FrameFields.list(in, Integer.BYTES, rest -> address(FrameFields.bytes(rest))));
+            case 6 ->
+                new Result.Addresses(FrameFields.list(in, Integer.BYTES, rest -> address(FrameFields.bytes(rest))));
             default -> throw new IllegalArgumentException("unknown response kind " + kind);
         };
     }

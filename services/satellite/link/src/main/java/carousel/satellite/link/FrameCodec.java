@@ -155,13 +155,18 @@ public final class FrameCodec {
             case QUORUM -> new Frame.Quorum(VoteFields.state(in));
             case MEMBERSHIP ->
                 new Frame.Membership(new MembershipChange(
-                        FrameFields.ring(in), FrameFields.numbers(in), FrameFields.numbers(in), FrameFields.numbers(in)));
+                        FrameFields.ring(in),
+                        FrameFields.numbers(in),
+                        FrameFields.numbers(in),
+                        FrameFields.numbers(in)));
             case REQUEST -> new Frame.Request(in.readInt(), CallFields.call(in));
             case RESPONSE -> new Frame.Response(in.readInt(), CallFields.result(in));
             case MAP_CHANGE -> {
                 int track = in.readInt();
-                CmapEvent.Kind change = FrameFields.constant(CmapEvent.Kind.values(), CmapEvent.Kind::number, in.readByte());
-                yield new Frame.MapChange(track, new CmapEvent(change, FrameFields.text(in), optional(in), optional(in)));
+                CmapEvent.Kind change =
+                        FrameFields.constant(CmapEvent.Kind.values(), CmapEvent.Kind::number, in.readByte());
+                yield new Frame.MapChange(
+                        track, new CmapEvent(change, FrameFields.text(in), optional(in), optional(in)));
             }
             default -> throw new IllegalArgumentException("unknown frame kind " + kind);
         };

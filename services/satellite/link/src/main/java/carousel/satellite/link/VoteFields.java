@@ -68,6 +68,7 @@ final class VoteFields {
                 flags.add(flag);
             }
         }
-        return new VotequorumInfo(node, highestExpected, totalVotes, quorum, flags, in.readLong(), FrameFields.text(in));
+        return new VotequorumInfo(
+                node, highestExpected, totalVotes, quorum, flags, in.readLong(), FrameFields.text(in));
     }
 }

@@ -168,8 +168,8 @@ public final class ApplicationKeys {
                 health,
                 interval(health),
                 values.longNumber("start_timeout", 0, 0, MAX_MILLIS),
-                Recovery.valueOf(
-                        values.text("recovery", "restart", RECOVERY, "restart or quit").toUpperCase(Locale.ROOT)),
+                Recovery.valueOf(values.text("recovery", "restart", RECOVERY, "restart or quit")
+                        .toUpperCase(Locale.ROOT)),
                 values.flag("quorum", false) && !isSingleton(), // for a singleton, losing quorum is not a failure
                 values.flag("cmap", false),
                 signal(),

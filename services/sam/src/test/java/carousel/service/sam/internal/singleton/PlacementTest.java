@@ -246,7 +246,9 @@ class PlacementTest {
     @Test
     void startsNothingWhenTheTokensAreExhausted() {
         start(3);
-        cluster.node(1).placement().delivered(2, new PlacementReport(FencingTokens.MAX_TOKEN, false, Map.of(), Set.of()));
+        cluster.node(1)
+                .placement()
+                .delivered(2, new PlacementReport(FencingTokens.MAX_TOKEN, false, Map.of(), Set.of()));
         exit(1, READY);
         assertOwners();
         assertTrue(waitReason(1).startsWith("The fencing tokens have reached their limit"), waitReason(1));
@@ -366,8 +368,9 @@ class PlacementTest {
 
     @Test
     void keepsTheReportFormatOfRelease030() throws IOException {
-        ByteBuffer released = ByteBuffer.wrap(HexFormat.of().parseHex("010000000000000009010001000477c3a9620004425553590000000000000008"
-                + "0100000000000000070000000000000000060001ffffffff0000000000000005"));
+        ByteBuffer released = ByteBuffer.wrap(HexFormat.of()
+                .parseHex("010000000000000009010001000477c3a9620004425553590000000000000008"
+                        + "0100000000000000070000000000000000060001ffffffff0000000000000005"));
         PlacementReport report = new PlacementReport(
                 9,
                 true,
@@ -389,9 +392,12 @@ class PlacementTest {
             ByteBuffer truncated = report.encode().limit(length);
             assertThrows(IOException.class, () -> PlacementReport.decode(truncated));
         }
-        assertThrows(IOException.class, () -> PlacementReport.decode(report.encode().put(0, (byte) 2)));
+        assertThrows(
+                IOException.class, () -> PlacementReport.decode(report.encode().put(0, (byte) 2)));
         for (long highestToken : new long[] {-1, 7, Long.MAX_VALUE}) {
-            assertThrows(IOException.class, () -> PlacementReport.decode(report.encode().putLong(1, highestToken)));
+            assertThrows(
+                    IOException.class,
+                    () -> PlacementReport.decode(report.encode().putLong(1, highestToken)));
         }
     }
 }

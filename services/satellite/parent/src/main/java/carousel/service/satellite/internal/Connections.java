@@ -236,7 +236,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     }
 
     private void connect(int id) {
-        SatelliteConnection connection = new SatelliteConnection(Objects.requireNonNull(roster.satellite(id)), relay, this);
+        SatelliteConnection connection =
+                new SatelliteConnection(Objects.requireNonNull(roster.satellite(id)), relay, this);
         connections.put(id, connection);
         dialler.connect(connection);
     }
@@ -315,7 +316,9 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         rebalancer.received(request);
         switch (request.kind()) {
             case STATE ->
-                connections.values().stream().filter(SatelliteConnection::isMember).forEach(this::reportConnected);
+                connections.values().stream()
+                        .filter(SatelliteConnection::isMember)
+                        .forEach(this::reportConnected);
             case MOVE -> request.satellites().forEach(satellite -> release(satellite, request.argument()));
             case SPREAD -> isSpreadWanted = true;
             case DRAIN, RESUME -> {

@@ -61,8 +61,9 @@ final class Standbys {
 
     /** Returns the number of connections that have completed their handshake. */
     int ready() {
-        return (int)
-                connections.values().stream().filter(SatelliteConnection::isStandingBy).count();
+        return (int) connections.values().stream()
+                .filter(SatelliteConnection::isStandingBy)
+                .count();
     }
 
     /** Returns whether the connection to a satellite has completed its handshake. */

@@ -40,8 +40,8 @@ class SatelliteConnectionTest {
     private final List<String> log = new ArrayList<>();
 
     private boolean ringIsFull;
-    private final SatelliteConnection connection =
-            new SatelliteConnection(new Satellite(ID, "edge", new InetSocketAddress(0), List.of()), new Relay(), new Parent());
+    private final SatelliteConnection connection = new SatelliteConnection(
+            new Satellite(ID, "edge", new InetSocketAddress(0), List.of()), new Relay(), new Parent());
     private final EmbeddedChannel wire = new EmbeddedChannel();
     private final LinkChannel channel = LinkChannel.of(wire, new ChannelInboundHandlerAdapter(), 1000, connection);
 

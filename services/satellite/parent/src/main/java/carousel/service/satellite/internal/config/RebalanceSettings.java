@@ -8,7 +8,8 @@ package carousel.service.satellite.internal.config;
  */
 public record RebalanceSettings(boolean isEnabled, int delaySeconds, int movesPerSecond) {
     public static final RebalanceSettings DEFAULT = new RebalanceSettings(true, 30, 5);
-    public static final RebalanceSettings OFF = new RebalanceSettings(false, DEFAULT.delaySeconds, DEFAULT.movesPerSecond);
+    public static final RebalanceSettings OFF =
+            new RebalanceSettings(false, DEFAULT.delaySeconds, DEFAULT.movesPerSecond);
     static final int MAX_DELAY_SECONDS = 86_400;
 
     /** Each move needs a handshake, so this is also the limit for concurrent standby handshakes. */

@@ -37,7 +37,8 @@ import java.util.stream.Collectors;
  * @param satellites the satellites by node id
  * @param problems an error message for each section or key that was skipped
  */
-public record SatelliteSettings(SortedMap<Integer, Satellite> satellites, RebalanceSettings rebalance, List<String> problems) {
+public record SatelliteSettings(
+        SortedMap<Integer, Satellite> satellites, RebalanceSettings rebalance, List<String> problems) {
     static final String SECTION = "satellites.";
 
     /** The upper limit for node ids, ports and the number of satellites in one section. */

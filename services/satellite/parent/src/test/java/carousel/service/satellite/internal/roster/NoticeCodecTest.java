@@ -33,10 +33,15 @@ class NoticeCodecTest {
 
     @Test
     void keepsTheFormatOfRelease030() {
-        assertFormat("06000000000100010000000001fffffffd0000000400000001000003e9", new Notice.Report(true, false, Map.of(-3, 4), Set.of(1001)));
+        assertFormat(
+                "06000000000100010000000001fffffffd0000000400000001000003e9",
+                new Notice.Report(true, false, Map.of(-3, 4), Set.of(1001)));
         assertFormat("0600000000010100000002000003eb000003e90000", new Notice.Take(List.of(1003, 1001)));
         assertFormat("06000000000102000003e90000", new Notice.Unpin(1001));
-        assertFormat("0600000000010300000001000003ea0100087265667573c3a965000001d1a94a2000000000", new Notice.Outcomes(Map.of(1002, new Notice.Outcome(State.UNREACHABLE, "refusée", Instant.ofEpochSecond(2_000_000_000)))));
+        assertFormat(
+                "0600000000010300000001000003ea0100087265667573c3a965000001d1a94a2000000000",
+                new Notice.Outcomes(Map.of(
+                        1002, new Notice.Outcome(State.UNREACHABLE, "refusée", Instant.ofEpochSecond(2_000_000_000)))));
     }
 
     private static void assertFormat(String hex, Notice notice) {

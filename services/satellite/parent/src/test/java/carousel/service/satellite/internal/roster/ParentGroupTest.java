@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 /** Runs the rosters of several parents on a simulated group. {@code -Dcarousel.seeds=N} runs more random histories. */
 class ParentGroupTest {
     private static final int PARENTS = 4;
-    private static final SortedMap<Integer, Satellite> SATELLITES = TestRosters.of(1, 8).satellites();
+    private static final SortedMap<Integer, Satellite> SATELLITES =
+            TestRosters.of(1, 8).satellites();
 
     private final List<Parent> parents = new ArrayList<>();
     private SimulatedGroup group = new SimulatedGroup(1, PARENTS);
