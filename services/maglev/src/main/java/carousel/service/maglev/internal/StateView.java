@@ -7,10 +7,10 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
-import carousel.service.maglev.internal.reconcile.HealthFinding;
 import carousel.service.maglev.internal.control.MaglevService.Report;
-import carousel.service.maglev.internal.reconcile.NodeCondition;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
+import carousel.service.maglev.internal.reconcile.HealthFinding;
+import carousel.service.maglev.internal.reconcile.NodeCondition;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer.Announcement;
 import carousel.text.Printable;
 import carousel.text.TextTable;
@@ -253,7 +253,10 @@ final class StateView {
                 one.put("own_check", ownCheck(pool, backend));
                 one.put(
                         "own_check_detail",
-                        readiness.finding(pool, backend).map(HealthFinding::detail).orElse(""));
+                        readiness
+                                .finding(pool, backend)
+                                .map(HealthFinding::detail)
+                                .orElse(""));
                 backends.add(one);
             }
         }

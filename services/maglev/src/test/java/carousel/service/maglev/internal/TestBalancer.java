@@ -32,7 +32,7 @@ final class TestBalancer implements AutoCloseable {
         service.attach(node);
         service.bindMap(map);
         SimulatedGroup group = new SimulatedGroup(1, 1);
-        group.runOn(node.loop::execute);
+        group.runOn(node.loop);
         service.bindCpg(group.cpg(1));
     }
 

@@ -96,7 +96,8 @@ public final class StateAgreement {
      * @param group multicasts a message to all members, including this one
      * @throws InvalidConfigurationException if the keys are invalid
      */
-    public StateAgreement(SortedMap<String, String> keys, LongSupplier nanoTime, Consumer<ByteBuffer> group, Listener listener)
+    public StateAgreement(
+            SortedMap<String, String> keys, LongSupplier nanoTime, Consumer<ByteBuffer> group, Listener listener)
             throws InvalidConfigurationException {
         configuration = ConfigurationParser.parse(keys);
         agreed = new AgreedState(0, 0, keys, new TreeMap<>(), Set.of(), Set.of());
@@ -190,7 +191,8 @@ public final class StateAgreement {
     }
 
     private void sendState() {
-        group.accept(BalancerMessages.encode(new State(view(), agreed.epoch(), agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), localResults)));
+        group.accept(BalancerMessages.encode(new State(
+                view(), agreed.epoch(), agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), localResults)));
     }
 
     /** Returns a state message for observing clients, without the configuration, backends and health results. */

@@ -163,7 +163,9 @@ public final class PoolKeys {
 
     /** Returns the names of the backends in the value of a pool's key {@code backends}. */
     public static List<String> listedNames(String list) {
-        return ValueReader.split(list, ValueReader.Source.REPLICATED).stream().map(PoolKeys::canonical).toList();
+        return ValueReader.split(list, ValueReader.Source.REPLICATED).stream()
+                .map(PoolKeys::canonical)
+                .toList();
     }
 
     /** Returns the usual notation of an address, or any other string unchanged. */

@@ -77,7 +77,8 @@ public final class Elector {
     private @Nullable OwnerCandidacy sent;
 
     /** {@code group} multicasts to all members, including this one. */
-    public Elector(int nodeId, EventLoop loop, BooleanSupplier isQuorate, Consumer<OwnerCandidacy> group, FloatingHost host) {
+    public Elector(
+            int nodeId, EventLoop loop, BooleanSupplier isQuorate, Consumer<OwnerCandidacy> group, FloatingHost host) {
         this.nodeId = nodeId;
         this.loop = loop;
         this.isQuorate = isQuorate;

@@ -43,7 +43,8 @@ public final class LibC {
 
     public static native int setsockopt(int socket, int level, int option, int[] value, int valueBytes);
 
-    public static native long sendto(int socket, long address, long length, int flags, long destination, int destinationBytes);
+    public static native long sendto(
+            int socket, long address, long length, int flags, long destination, int destinationBytes);
 
     static native int bind(int socket, byte[] address, int length);
 

@@ -18,7 +18,8 @@ public final class Programs {
      */
     public static String run(List<String> command, Map<String, String> environment, Duration timeout) {
         try {
-            Program.Result result = Program.of(command).environment(environment).discardOutput().run(timeout);
+            Program.Result result =
+                    Program.of(command).environment(environment).discardOutput().run(timeout);
             if (result.timedOut()) {
                 return "did not exit within " + timeout.toMillis() + " ms and was killed";
             }

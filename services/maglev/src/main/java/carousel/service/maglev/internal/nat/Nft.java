@@ -27,7 +27,8 @@ final class Nft {
             Files.writeString(input, script);
             Program.Result result = run(input);
             if (result.timedOut()) {
-                throw new IOException("nft did not finish within " + TIMEOUT.toMillis() + " ms. Check the host's load.");
+                throw new IOException(
+                        "nft did not finish within " + TIMEOUT.toMillis() + " ms. Check the host's load.");
             }
             if (!result.succeeded()) {
                 String error = result.output().lines().findFirst().orElse("").replaceFirst(".*Error: ", "");

@@ -112,7 +112,8 @@ public final class Installer {
             return;
         }
         Map<String, PlaneStatus> statuses = planes.reconcile(now.state());
-        AddressReadiness readiness = new AddressReadiness(now.state(), now.configuration(), findings, statuses.values());
+        AddressReadiness readiness =
+                new AddressReadiness(now.state(), now.configuration(), findings, statuses.values());
         List<Problem> problems = new ArrayList<>();
         statuses.forEach((name, status) -> status.problems().forEach(text -> problems.add(new Problem(name, text))));
         problems.addAll(readiness.problems());

@@ -36,8 +36,19 @@ class BalancerMessagesTest {
             new Health(new HealthResults(Set.of("web 10.77.0.11", "web 10.77.0.12"), false)),
             new Settle(7),
             new Steps(new TreeMap<>(Map.of("p/a", 2, "p/b", 5))),
-            new OwnerCandidacy(-9, true, new TreeMap<>(Map.of("a", new Bid(200, 1, 2, true, false, Tenure.THIS_NODE), "b", new Bid(0, 0, 1, false, true, Tenure.OTHER_NODE), "c", new Bid(100, 3, 3, false, false, Tenure.VACANT))),
-                    new Presence(Set.of(0x020000000001L), Map.of(Packets.address("192.0.2.10"), Packets.address("2001:db8::1")))));
+            new OwnerCandidacy(
+                    -9,
+                    true,
+                    new TreeMap<>(Map.of(
+                            "a",
+                            new Bid(200, 1, 2, true, false, Tenure.THIS_NODE),
+                            "b",
+                            new Bid(0, 0, 1, false, true, Tenure.OTHER_NODE),
+                            "c",
+                            new Bid(100, 3, 3, false, false, Tenure.VACANT))),
+                    new Presence(
+                            Set.of(0x020000000001L),
+                            Map.of(Packets.address("192.0.2.10"), Packets.address("2001:db8::1")))));
 
     /** The messages of {@link #ALL}, as release 0.3.0 encodes them. */
     private static final List<String> RELEASED = List.of(

@@ -89,8 +89,8 @@ class GroupTest {
                         .map(state -> BalancerMessages.encode(new BalancerMessages.State(
                                 state.view(), 0, 99, 0, keys, new TreeMap<>(), HealthResults.NONE)))
                         .ifPresent(response -> {
- var unused = cluster.network.sessions(4).get(0).multicast(response);
-}));
+                            var unused = cluster.network.sessions(4).get(0).multicast(response);
+                        }));
         loop.advanceMillis(500);
         assertNull(cluster.node(2).map.get("maglev.command.web"));
         assertEquals("1400", String.valueOf(cluster.node(2).map.get("maglev.mtu")), "the state was adopted");

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.itest.doubles.ManualLoop;
 import carousel.service.maglev.internal.agreement.HealthResults;
-import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
+import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.health.CheckResult;
 import carousel.service.maglev.internal.reconcile.HealthFinding;
 import java.util.ArrayDeque;
@@ -146,6 +146,7 @@ class HealthMonitorTest {
                 "web"));
         completeCheck(false);
         assertEquals(new HealthResults(Set.of(), true), last());
-        assertEquals(Map.of("floating/a/web 127.0.0.1", new HealthFinding(false, "HTTP status 503")), monitor.findings());
+        assertEquals(
+                Map.of("floating/a/web 127.0.0.1", new HealthFinding(false, "HTTP status 503")), monitor.findings());
     }
 }

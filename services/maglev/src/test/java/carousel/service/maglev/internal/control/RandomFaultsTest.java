@@ -83,14 +83,16 @@ class RandomFaultsTest {
             cluster.add(id, keys)
                     .balancer
                     .elector()
-                    .abilityChanged(new Ability(Map.of("web", new Fitness(1, 1, false)), new Presence(Set.of(), Map.of())));
+                    .abilityChanged(
+                            new Ability(Map.of("web", new Fitness(1, 1, false)), new Presence(Set.of(), Map.of())));
         }
 
         private void disturb(int id) {
             Node node = cluster.node(id);
             switch (random.nextInt(losesState ? 17 : 14)) {
-                case 0, 1, 2 -> group.partition(
-                        random.ints(3, 1, TestCluster.MAX_NODES + 1).boxed().collect(Collectors.toSet()));
+                case 0, 1, 2 ->
+                    group.partition(
+                            random.ints(3, 1, TestCluster.MAX_NODES + 1).boxed().collect(Collectors.toSet()));
                 case 3, 4 -> group.heal();
                 case 14 -> {
                     group.crash(id);
@@ -105,7 +107,7 @@ class RandomFaultsTest {
                     node.unreachable.add("10.77.0." + (11 + random.nextInt(3)));
                 }
                 case 16 -> cluster.loop.advanceMillis(random.nextInt(6_000));
- case 9 -> pass(random.nextInt(3_000));
+                case 9 -> pass(random.nextInt(3_000));
                 case 10 -> propose(node, "floating.web.priority." + id, 1 + random.nextInt(200));
                 case 11, 12 -> propose(node, "pool.web.backend.10.77.0." + (20 + id) + ".weight", random.nextInt(9));
                 default -> propose(node, "mtu", 1400 + random.nextInt(100));
@@ -123,7 +125,9 @@ class RandomFaultsTest {
             for (Node node : cluster.nodes.values()) {
                 long epoch = agreed(node).epoch();
                 Long before = epochs.put(node, epoch);
-                assertTrue(losesState || before == null || before <= epoch, () -> "the epoch fell from " + before + " to " + epoch);
+                assertTrue(
+                        losesState || before == null || before <= epoch,
+                        () -> "the epoch fell from " + before + " to " + epoch);
             }
             return hasMoved;
         }
@@ -161,9 +165,10 @@ class RandomFaultsTest {
             group.heal();
             pass(3_000);
             cluster.nodes.keySet().forEach(this::assertAgreesWithItsRing);
-if (!losesState) {
- assertEquals(Integer.toString(value), agreed(cluster.node(1)).keys().get(UNDISTURBED_KEY));
-}
+            if (!losesState) {
+                assertEquals(
+                        Integer.toString(value), agreed(cluster.node(1)).keys().get(UNDISTURBED_KEY));
+            }
         }
 
         private static AgreedState agreed(Node node) {

@@ -41,7 +41,7 @@ public final class TestCluster {
     /** Creates a cluster whose group delivers everything whenever the loop runs. */
     TestCluster() {
         this(1, Runnable::run);
-        network.runOn(loop::execute);
+        network.runOn(loop);
     }
 
     /**

@@ -179,7 +179,8 @@ class OwnerElectionTest {
                 String when = "seed " + seed + ", step " + step;
                 if (step % 10 == 0) {
                     network.settle();
-                    settings.forEach(floating -> assertTrue(network.owners(floating.name()).size() <= 1, when));
+                    settings.forEach(floating ->
+                            assertTrue(network.owners(floating.name()).size() <= 1, when));
                 }
                 if (step % 50 == 0) {
                     network.pass(11_000);

@@ -58,7 +58,8 @@ final class TestElectors {
 
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {
-            elector.delivered(sender, (OwnerCandidacy) BalancerMessages.decode(message).orElseThrow());
+            elector.delivered(
+                    sender, (OwnerCandidacy) BalancerMessages.decode(message).orElseThrow());
         }
 
         /** As in a real ring, a node learns of the new members before it learns whether they have quorum. */
