@@ -27,7 +27,7 @@ class ClusterLockTest {
     @SuppressWarnings("FutureReturnValueIgnored") // The callbacks record the results.
     private static final class Run {
         final Random random;
-        final SimulatedGroup group;
+        final TimedGroup group;
         final ClusterLock[] locks = new ClusterLock[NODES + 1];
         final SimulatedThreads.SimulatedProcess[] processes = new SimulatedThreads.SimulatedProcess[NODES + 1];
 
@@ -45,7 +45,7 @@ class ClusterLockTest {
 
         Run(long seed) {
             random = new Random(seed);
-            group = new SimulatedGroup(seed, NODES);
+            group = new TimedGroup(seed, NODES);
         }
 
         void join(int node) {

@@ -20,7 +20,7 @@ class GroupRequestsTest {
     private static final int SEEDS = 500;
     private static final int NODES = 3;
 
-    private static GroupRequests join(SimulatedGroup group, int node) {
+    private static GroupRequests join(TimedGroup group, int node) {
         return new GroupRequests(
                 group.cpg(node),
                 "questions",
@@ -47,7 +47,7 @@ class GroupRequestsTest {
 
     @Test
     void omitsMembersThatFailOrLeave() {
-        SimulatedGroup group = new SimulatedGroup(1, NODES);
+        TimedGroup group = new TimedGroup(1, NODES);
         GroupRequests first = join(group, 1);
         join(group, 2);
         join(group, 3);
@@ -68,7 +68,7 @@ class GroupRequestsTest {
     @Test
     @SuppressWarnings("deprecation")
     void deprecatedAskSendsRequest() {
-        SimulatedGroup group = new SimulatedGroup(1, NODES);
+        TimedGroup group = new TimedGroup(1, NODES);
         GroupRequests first = join(group, 1);
         join(group, 2);
         group.settle();
@@ -79,7 +79,7 @@ class GroupRequestsTest {
 
     @Test
     void omitsResponderThatReturnsNullOrThrowsAnError() {
-        SimulatedGroup group = new SimulatedGroup(1, NODES);
+        TimedGroup group = new TimedGroup(1, NODES);
         GroupRequests first = join(group, 1);
         Map<GroupMember, byte[]> noResponses = new HashMap<>();
         @SuppressWarnings("NullAway")
@@ -100,7 +100,7 @@ class GroupRequestsTest {
 
     @Test
     void blockedResponderIsOmittedAfterTimeoutAndWhenItsBacklogIsFull() {
-        SimulatedGroup group = new SimulatedGroup(1, NODES);
+        TimedGroup group = new TimedGroup(1, NODES);
         GroupRequests first = join(group, 1);
         new GroupRequests(
                 group.cpg(2),
@@ -123,7 +123,7 @@ class GroupRequestsTest {
     @Test
     void completesEveryRequestDespitePartitions() {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            SimulatedGroup group = new SimulatedGroup(seed, NODES);
+            TimedGroup group = new TimedGroup(seed, NODES);
             Random random = new Random(seed);
             List<GroupRequests> members = List.of(join(group, 1), join(group, 2), join(group, 3));
             group.settle();

@@ -75,7 +75,7 @@ class MixedReleasesTest {
     }
 
     private static final class Run {
-        final SimulatedGroup group;
+        final TimedGroup group;
         final Random random;
         final Map<Integer, AutoCloseable> states = new TreeMap<>();
         final Map<Integer, Journal> journals = new TreeMap<>();
@@ -83,7 +83,7 @@ class MixedReleasesTest {
         long last;
 
         Run(long seed) {
-            group = new SimulatedGroup(seed, 3);
+            group = new TimedGroup(seed, 3);
             random = new Random(seed);
         }
 

@@ -23,7 +23,7 @@ class ReplicatedCounterTest {
     private static final int SEEDS = 200;
     private static final List<Set<Integer>> ALL_NODES = List.of(Set.of(1, 2, 3));
 
-    private static List<ReplicatedCounter> joinAll(SimulatedGroup group) {
+    private static List<ReplicatedCounter> joinAll(TimedGroup group) {
         List<ReplicatedCounter> counters = Stream.of(1, 2, 3)
                 .map(node -> new ReplicatedCounter(sum ->
                         new ReplicatedState(group.cpg(node), "orders", 3, sum, group.executor(), group.environment())))
@@ -38,7 +38,7 @@ class ReplicatedCounterTest {
 
     @Test
     void partitionedMemberRejectsChangesAndCatchesUp() throws Exception {
-        SimulatedGroup group = new SimulatedGroup(1, 3);
+        TimedGroup group = new TimedGroup(1, 3);
         List<ReplicatedCounter> counters = joinAll(group);
         group.change(List.of(Set.of(1), Set.of(2, 3)));
         group.settle();
@@ -61,7 +61,7 @@ class ReplicatedCounterTest {
     void neverIssuesNumberTwiceAcrossPartitions() throws Exception {
         int issued = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
-            SimulatedGroup group = new SimulatedGroup(seed, 3);
+            TimedGroup group = new TimedGroup(seed, 3);
             List<ReplicatedCounter> counters = joinAll(group);
             Set<Long> numbers = new HashSet<>();
             int resultsLost = 0;
@@ -81,7 +81,7 @@ class ReplicatedCounterTest {
     }
 
     private static List<CompletableFuture<Long>> countWhileRingsChange(
-            SimulatedGroup group, List<ReplicatedCounter> counters, Random random) {
+            TimedGroup group, List<ReplicatedCounter> counters, Random random) {
         List<CompletableFuture<Long>> results = new ArrayList<>();
         while (results.size() < 20) {
             results.add(counters.get(random.nextInt(3)).add(1));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("deprecation")
 class ReplicatedMapTest {
-    private SimulatedGroup group = new SimulatedGroup(1, 3);
+    private TimedGroup group = new TimedGroup(1, 3);
     private final List<ReplicatedMap> maps = new ArrayList<>();
     private final List<String> notifications = new ArrayList<>();
 
@@ -86,7 +86,7 @@ class ReplicatedMapTest {
     void membersAndListenersConvergeAfterRandomPartitions() {
         int changes = 0;
         for (long seed = 1; seed <= 200; seed++) {
-            group = new SimulatedGroup(seed, 3);
+            group = new TimedGroup(seed, 3);
             maps.clear();
             notifications.clear();
             join();

@@ -60,7 +60,7 @@ class ReplicatedStateTest {
     @SuppressWarnings("FutureReturnValueIgnored") // The callbacks record the results.
     private static final class Run {
         final Random random;
-        final SimulatedGroup group;
+        final TimedGroup group;
         final Journal[] journals = new Journal[NODES + 1];
         final ReplicatedState[] states = new ReplicatedState[NODES + 1];
         final Set<Long> done = new HashSet<>();
@@ -71,7 +71,7 @@ class ReplicatedStateTest {
 
         Run(long seed) {
             random = new Random(seed);
-            group = new SimulatedGroup(seed, NODES);
+            group = new TimedGroup(seed, NODES);
         }
 
         void join(int node) {

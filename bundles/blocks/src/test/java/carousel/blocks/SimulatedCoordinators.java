@@ -20,11 +20,11 @@ final class SimulatedCoordinators {
     /** Longer than the protocol's retries, and shorter than the operation timeout. */
     private static final long SETTLE_MILLIS = 3000;
 
-    final SimulatedGroup group;
+    final TimedGroup group;
     private final Map<Integer, Coordinator> nodes = new HashMap<>();
 
     SimulatedCoordinators(long seed) {
-        group = new SimulatedGroup(seed, 4);
+        group = new TimedGroup(seed, 4);
         for (int node = 1; node <= 3; node++) {
             open(node, builder -> builder.voters(1, 2, 3), null);
         }

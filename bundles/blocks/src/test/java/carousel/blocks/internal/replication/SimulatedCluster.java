@@ -3,7 +3,7 @@ package carousel.blocks.internal.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.blocks.SimulatedDisk;
-import carousel.blocks.SimulatedGroup;
+import carousel.blocks.TimedGroup;
 import carousel.blocks.SimulatedThreads.SimulatedProcess;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ final class SimulatedCluster {
     /** One run of a member. */
     record Run(Replica replica, Journal journal, SimulatedProcess process) {}
 
-    final SimulatedGroup group;
+    final TimedGroup group;
     final Random random;
     final List<String> violations = new ArrayList<>();
 
@@ -36,7 +36,7 @@ final class SimulatedCluster {
 
     SimulatedCluster(long seed, int nodes) {
         this.nodes = nodes;
-        group = new SimulatedGroup(seed, nodes);
+        group = new TimedGroup(seed, nodes);
         random = new Random(~seed);
     }
 
