@@ -1,0 +1,178 @@
+package carousel.blocks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.objects.Commands;
+import carousel.blocks.internal.objects.Commands.LockAction;
+import carousel.blocks.internal.objects.LockQueue.Ticket;
+import carousel.blocks.internal.objects.ObjectMachine;
+import carousel.blocks.internal.replication.Member;
+import carousel.blocks.internal.replication.Snapshots;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Compares the commands, results and snapshots of the state machines with bytes that the jar of release 0.3.0 produced,
+ * one value per paragraph. The last value is the snapshot.
+ */
+class ReleasedStateBytesTest {
+    private static final Member SENDER = new Member(new GroupMember(1, 2), 3);
+
+    private static final String OBJECTS = """
+            01000000017400000002c3a4000000000000270f00ffffffff0000000104
+
+            ffffffff
+
+            01000000017400000002c3a4000000000000270f03000000010400000000
+
+            0000000104
+
+            020000000163000000016e000000000000270ffffffffffffffffb
+
+            ffffffff
+
+            03000000016c0000000000000007
+
+            01000000016302000000016e00000008fffffffffffffffb0100000001740200000002c3a40000000003000000017400000002c3
+            a4000000010000000200000000000000030400000000000000070000000100000002000000000000000305000000016c00000000
+            00000008
+            """;
+
+    private static final String MAP = """
+            0000000002c3a4ffffffff0000000161
+
+            ffffffff
+
+            0100000002c3a400000001610000000162
+
+            0000000161
+
+            000000000466756c6cffffffff0000000163
+
+            fffffffe
+
+            00000002c3a40000000162
+            """;
+
+    private static final String LOCK = """
+            000000000000000007
+
+            000000000000000800000001000000020000000000000007
+            """;
+
+    private static final class Ignoring implements ObjectMachine.Observer, LockTable.Watcher {
+        @Override
+        public void entryChanged(String table, String key) {}
+
+        @Override
+        public void lockGranted(String name, Ticket holder) {}
+
+        @Override
+        public void granted(Ticket holder) {}
+
+        @Override
+        public void replaced() {}
+
+        @Override
+        public void available(Member self) {}
+
+        @Override
+        public void unavailable() {}
+
+        @Override
+        public void availabilityChanged(boolean available) {}
+    }
+
+    private static Stream<ByteBuffer> objects() {
+        ObjectMachine machine = new ObjectMachine(new Ignoring());
+        List<ByteBuffer> encoded = new ArrayList<>();
+        for (ByteBuffer command : List.of(
+                Commands.put("t", "ä", 9999, 0, null, new byte[] {4}),
+                Commands.put("t", "ä", 9999, Commands.CONDITIONAL | Commands.EPHEMERAL, new byte[] {4}, new byte[0]),
+                Commands.add("c", "n", 9999, -5))) {
+            encoded.add(command);
+            encoded.add(ByteBuffer.wrap(machine.apply(SENDER, 6, command.duplicate())));
+        }
+        ByteBuffer enqueue = Commands.lock(LockAction.ENQUEUE, "l", 7);
+        machine.apply(SENDER, 8, enqueue.duplicate());
+        encoded.add(enqueue);
+        encoded.add(snapshot(machine));
+        return encoded.stream();
+    }
+
+    private static ByteBuffer snapshot(ObjectMachine machine) {
+        return ByteBuffer.wrap(Objects.requireNonNull(machine.snapshot().nextChunk()));
+    }
+
+    private static MapTable newMap() {
+        return new MapTable("map", null, 4, Callbacks.create(null));
+    }
+
+    private static Stream<ByteBuffer> map() {
+        MapTable table = newMap();
+        List<ByteBuffer> encoded = new ArrayList<>();
+        for (ByteBuffer command : List.of(
+                MapTable.command(MapTable.PUT, "ä", null, "a"),
+                MapTable.command(MapTable.REPLACE, "ä", "a", "b"),
+                MapTable.command(MapTable.PUT, "full", null, "c"))) {
+            encoded.add(command);
+            encoded.add(ByteBuffer.wrap(table.apply(SENDER.address(), 6, command.duplicate())));
+        }
+        encoded.add(ByteBuffer.wrap(table.save()));
+        return encoded.stream();
+    }
+
+    private static Stream<ByteBuffer> lock() {
+        LockTable table = new LockTable(new Ignoring());
+        ByteBuffer command = LockTable.command(LockTable.ENQUEUE, 7);
+        table.apply(SENDER.address(), 8, command.duplicate());
+        return Stream.of(command, ByteBuffer.wrap(table.save()));
+    }
+
+    /** Returns the released snapshot. */
+    private static ByteBuffer check(String released, Stream<ByteBuffer> encoded) {
+        List<ByteBuffer> expected = Stream.of(released.split("\n\n", -1))
+                .map(hex -> ByteBuffer.wrap(HexFormat.of().parseHex(hex.replace("\n", ""))))
+                .toList();
+        assertEquals(expected, encoded.toList());
+        return expected.get(expected.size() - 1);
+    }
+
+    private static byte[] array(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.duplicate().get(bytes);
+        return bytes;
+    }
+
+    @Test
+    void keepsTheEncodingOfACoordinator() {
+        ByteBuffer released = check(OBJECTS, objects());
+        ObjectMachine restored = new ObjectMachine(new Ignoring());
+        Snapshots.Restore restore = restored.restore();
+        restore.addChunk(array(released));
+        restore.finish();
+        assertEquals(released, snapshot(restored));
+    }
+
+    @Test
+    void keepsTheEncodingOfAReplicatedMap() {
+        MapTable restored = newMap();
+        restored.load(array(check(MAP, map())));
+        assertEquals("b", restored.get("ä"));
+    }
+
+    @Test
+    void keepsTheEncodingOfAClusterLock() {
+        ByteBuffer released = check(LOCK, lock());
+        LockTable restored = new LockTable(new Ignoring());
+        restored.load(array(released));
+        assertEquals(released, ByteBuffer.wrap(restored.save()));
+    }
+}
