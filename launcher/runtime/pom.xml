@@ -12,6 +12,7 @@
   <description>The bundles and the OSGi framework of an embedded node</description>
   <dependencies>
     <!-- Everything in the scope "provided" is merged into the jar. -->
+    <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.config</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.knet</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.totem</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
@@ -74,11 +75,20 @@
                   <exclude name="META-INF/DEPENDENCIES"/>
                   <exclude name="META-INF/NOTICE"/>
                   <exclude name="META-INF/native-image/**"/>
-                  <!-- osgi.core and carousel.blocks contain these packages. -->
+                  <!-- osgi.core contains these packages. -->
                   <exclude name="org/osgi/**"/>
-                  <exclude name="carousel/text/log/**"/>
                 </patternset>
               </unzip>
+              <!-- The jar keeps all of carousel.text, which carousel.embedded also uses, except what carousel.blocks has a copy of. -->
+              <delete dir="${project.build.directory}/blocks"/>
+              <mkdir dir="${project.build.directory}/blocks"/>
+              <unzip dest="${project.build.directory}/blocks">
+                <restrict><path refid="maven.runtime.classpath"/><name name="**/carousel.blocks*.jar" handledirsep="true"/></restrict>
+                <patternset includes="carousel/text/**"/>
+              </unzip>
+              <delete includeemptydirs="true">
+                <fileset dir="${project.build.outputDirectory}" includes="carousel/text/**"><present targetdir="${project.build.directory}/blocks"/></fileset>
+              </delete>
               <concat destfile="${project.build.outputDirectory}/META-INF/NOTICE" binary="true">
                 <zipentry zipfile="${org.apache.felix:org.apache.felix.framework:jar}" name="META-INF/NOTICE"/>
                 <zipentry zipfile="${org.apache.felix:org.apache.felix.log:jar}" name="META-INF/NOTICE"/>
