@@ -1,8 +1,8 @@
 package carousel.blocks;
 
 import carousel.api.CorosyncStatus;
-import carousel.blocks.internal.objects.Fields;
 import carousel.blocks.internal.objects.SharedState;
+import carousel.blocks.internal.objects.Utf8;
 import carousel.blocks.internal.replication.Replica;
 
 /** The limits of a {@link Coordinator}. An operation that exceeds one fails with a {@link LimitExceededException}. */
@@ -58,7 +58,7 @@ public final class Limits {
     }
 
     private static long utf8Length(String item, String text) {
-        long bytes = Fields.utf8Length(text);
+        long bytes = Utf8.length(text);
         if (bytes < 0) {
             throw new IllegalArgumentException("The " + item + " has an unpaired surrogate, expected valid Unicode.");
         }

@@ -1,10 +1,10 @@
 package carousel.blocks;
 
 import carousel.api.cpg.GroupMember;
-import carousel.blocks.internal.objects.Fields;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.replication.Member;
+import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ final class LockTable implements StateMachine {
     }
 
     static ByteBuffer command(byte kind, long number) {
-        return new Fields().putByte(kind).putLong(number).toBuffer();
+        return new Encoder().putByte(kind).putLong(number).toBuffer();
     }
 
     /**
@@ -91,7 +91,7 @@ final class LockTable implements StateMachine {
 
     @Override
     public byte[] save() {
-        Fields saved = new Fields().putLong(queue.token());
+        Encoder saved = new Encoder().putLong(queue.token());
         for (Ticket ticket : queue.tickets()) {
             GroupMember member = ticket.member().address();
             saved.putInt(member.nodeId()).putInt(member.processId()).putLong(ticket.number());

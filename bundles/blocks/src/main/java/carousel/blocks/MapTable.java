@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.callbacks.Callbacks;
-import carousel.blocks.internal.objects.Fields;
 import carousel.blocks.internal.objects.Tree;
+import carousel.blocks.internal.objects.Utf8;
 import carousel.blocks.internal.replication.Snapshots;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Map;
@@ -71,17 +73,21 @@ final class MapTable implements StateMachine, Snapshots {
     }
 
     static ByteBuffer command(byte kind, String key, @Nullable String expected, @Nullable String value) {
-        return new Fields()
+        return new Encoder()
                 .putByte(kind)
                 .putString(key)
-                .putString(expected)
-                .putString(value)
+                .putNullableBytes(utf8(expected))
+                .putNullableBytes(utf8(value))
                 .toBuffer();
     }
 
+    private static byte @Nullable [] utf8(@Nullable String text) {
+        return text == null ? null : text.getBytes(UTF_8);
+    }
+
     /** Reads the next string, which may be null. */
-    static @Nullable String readString(ByteBuffer source) {
-        byte[] bytes = Fields.getArray(source);
+    static @Nullable String readString(Decoder source) {
+        byte[] bytes = source.getNullableBytes();
         return bytes == null ? null : new String(bytes, UTF_8);
     }
 
@@ -90,16 +96,17 @@ final class MapTable implements StateMachine, Snapshots {
     }
 
     @Override
-    public byte[] apply(GroupMember sender, long stamp, ByteBuffer command) {
-        byte kind = command.get();
-        String key = Fields.getString(command);
+    public byte[] apply(GroupMember sender, long stamp, ByteBuffer encoded) {
+        Decoder command = new Decoder(encoded);
+        int kind = command.getByte();
+        String key = command.getString();
         String expected = readString(command);
         String value = readString(command);
         String before = values.get(key);
         if (kind == PUT || Objects.equals(before, expected)) {
             long after = bytes + size(key, value) - size(key, before);
             if (value != null && after > maxBytes) {
-                return new Fields().putInt(FULL).toArray();
+                return new Encoder().putInt(FULL).toArray();
             }
             bytes = after;
             values = values.with(key, value);
@@ -107,11 +114,11 @@ final class MapTable implements StateMachine, Snapshots {
                 watch.entryChanged(key);
             }
         }
-        return new Fields().putString(before).toArray();
+        return new Encoder().putNullableBytes(utf8(before)).toArray();
     }
 
     private static long size(String key, @Nullable String value) {
-        return value == null ? 0 : Fields.utf8Length(key) + Fields.utf8Length(value);
+        return value == null ? 0 : Utf8.length(key) + Utf8.length(value);
     }
 
     @Override
@@ -126,7 +133,7 @@ final class MapTable implements StateMachine, Snapshots {
     }
 
     private static byte[] encode(Iterator<Map.Entry<String, String>> entries, int enoughBytes) {
-        Fields chunk = new Fields();
+        Encoder chunk = new Encoder();
         while (entries.hasNext() && chunk.size() < enoughBytes) {
             Map.Entry<String, String> entry = entries.next();
             chunk.putString(entry.getKey()).putString(entry.getValue());
@@ -142,9 +149,9 @@ final class MapTable implements StateMachine, Snapshots {
 
             @Override
             public void addChunk(byte[] chunk) {
-                for (ByteBuffer source = ByteBuffer.wrap(chunk); source.hasRemaining(); ) {
-                    String key = Fields.getString(source);
-                    String value = Fields.getString(source);
+                for (Decoder source = new Decoder(chunk); source.hasRemaining(); ) {
+                    String key = source.getString();
+                    String value = source.getString();
                     loaded = loaded.with(key, value);
                     loadedBytes += size(key, value);
                 }

@@ -3,6 +3,7 @@ package carousel.blocks;
 import carousel.api.cpg.Cpg;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.text.log.Futures;
+import carousel.text.wire.Decoder;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -142,7 +143,7 @@ public final class ReplicatedMap implements AutoCloseable {
             if (MapTable.isMapFull(response)) {
                 throw Limits.stateFull("ReplicatedMap.MAX_BYTES", MAX_BYTES);
             }
-            return Optional.ofNullable(MapTable.readString(ByteBuffer.wrap(response)));
+            return Optional.ofNullable(MapTable.readString(new Decoder(response)));
         });
     }
 

@@ -1,10 +1,12 @@
 package carousel.blocks.internal.objects;
 
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of the {@link ObjectMachine}, in the encoding of {@link Fields}. Commands are stored on disk, so a
+ * The commands of the {@link ObjectMachine}, in the encoding of {@link Encoder}. Commands are stored on disk, so a
  * change needs a new kind.
  *
  * <pre>
@@ -48,8 +50,8 @@ public final class Commands {
             String table, String key, long limitBytes, int flags, byte @Nullable [] expected, byte @Nullable [] value) {
         return entry(PUT, table, key, limitBytes)
                 .putByte(flags)
-                .putArray(expected)
-                .putArray(value)
+                .putNullableBytes(expected)
+                .putNullableBytes(value)
                 .toBuffer();
     }
 
@@ -58,8 +60,8 @@ public final class Commands {
         return entry(ADD, table, key, limitBytes).putLong(delta).toBuffer();
     }
 
-    private static Fields entry(byte kind, String table, String key, long limitBytes) {
-        return new Fields().putByte(kind).putString(table).putString(key).putLong(limitBytes);
+    private static Encoder entry(byte kind, String table, String key, long limitBytes) {
+        return new Encoder().putByte(kind).putString(table).putString(key).putLong(limitBytes);
     }
 
     /** Returns a command about one of the sender's tickets. */
@@ -69,7 +71,7 @@ public final class Commands {
             case ENQUEUE_IF_FREE -> ENQUEUE_IF_FREE;
             case RELEASE -> RELEASE;
         };
-        return new Fields().putByte(kind).putString(name).putLong(number).toBuffer();
+        return new Encoder().putByte(kind).putString(name).putLong(number).toBuffer();
     }
 
     /** Returns whether the result of a put or add reports that the state is full. */
@@ -79,12 +81,12 @@ public final class Commands {
 
     /** Returns the value that a put or add has found. */
     public static byte @Nullable [] previous(byte[] result) {
-        return Fields.getArray(ByteBuffer.wrap(result));
+        return new Decoder(result).getNullableBytes();
     }
 
     /** Encodes the value of a counter. Zero is an absent entry, so a new counter needs no command. */
     public static byte @Nullable [] encodeCount(long count) {
-        return count == 0 ? null : new Fields().putLong(count).toArray();
+        return count == 0 ? null : new Encoder().putLong(count).toArray();
     }
 
     /** Reverses {@link #encodeCount}. */

@@ -4,6 +4,8 @@ import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.SharedState.Ephemeral;
 import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.Member;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -49,12 +51,13 @@ public final class ObjectMachine implements Machine {
     }
 
     @Override
-    public byte[] apply(Member sender, long stamp, ByteBuffer command) {
-        byte kind = command.get();
+    public byte[] apply(Member sender, long stamp, ByteBuffer bytes) {
+        Decoder command = new Decoder(bytes);
+        int kind = command.getByte();
         return switch (kind) {
             case Commands.PUT, Commands.ADD -> changeEntry(kind, sender, command);
             case Commands.ENQUEUE, Commands.ENQUEUE_IF_FREE, Commands.RELEASE -> {
-                changeLock(kind, Fields.getString(command), new Ticket(command.getLong(), sender), stamp);
+                changeLock(kind, command.getString(), new Ticket(command.getLong(), sender), stamp);
                 yield NO_RESULT;
             }
             // A runtime exception would skip a command that newer members apply. An error makes this member leave.
@@ -64,9 +67,9 @@ public final class ObjectMachine implements Machine {
         };
     }
 
-    private byte[] changeEntry(byte kind, Member sender, ByteBuffer command) {
-        String table = Fields.getString(command);
-        String key = Fields.getString(command);
+    private byte[] changeEntry(int kind, Member sender, Decoder command) {
+        String table = command.getString();
+        String key = command.getString();
         long limitBytes = command.getLong();
         byte[] previous = state.table(table).get(key);
         boolean fits = true;
@@ -74,14 +77,14 @@ public final class ObjectMachine implements Machine {
             byte[] sum = Commands.encodeCount(Commands.decodeCount(previous) + command.getLong());
             fits = set(table, key, sum, null, limitBytes);
         } else {
-            byte flags = command.get();
-            byte[] expected = Fields.getArray(command);
-            byte[] value = Fields.getArray(command);
+            int flags = command.getByte();
+            byte[] expected = command.getNullableBytes();
+            byte[] value = command.getNullableBytes();
             if ((flags & Commands.CONDITIONAL) == 0 || Arrays.equals(previous, expected)) {
                 fits = set(table, key, value, (flags & Commands.EPHEMERAL) == 0 ? null : sender, limitBytes);
             }
         }
-        return fits ? new Fields().putArray(previous).toArray() : NO_RESULT;
+        return fits ? new Encoder().putNullableBytes(previous).toArray() : NO_RESULT;
     }
 
     /** Returns false if the change would grow the state beyond the limit. A state above the limit can still shrink. */
@@ -98,7 +101,7 @@ public final class ObjectMachine implements Machine {
         return true;
     }
 
-    private void changeLock(byte kind, String name, Ticket ticket, long stamp) {
+    private void changeLock(int kind, String name, Ticket ticket, long stamp) {
         LockQueue queue = state.lock(name);
         if (kind == Commands.RELEASE) {
             setLock(name, queue.without(ticket::equals, stamp));

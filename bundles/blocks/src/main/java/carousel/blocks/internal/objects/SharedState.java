@@ -60,14 +60,14 @@ public record SharedState(Tree<Tree<byte[]>> tables, Tree<Ephemeral> ephemerals,
                 tables,
                 ephemerals.with(id, owner == null ? null : new Ephemeral(table, key, owner)),
                 locks,
-                bytes + added * 2L * (ENTRY_OVERHEAD_BYTES + Fields.utf8Length(id)));
+                bytes + added * 2L * (ENTRY_OVERHEAD_BYTES + Utf8.length(id)));
     }
 
     private static long entryBytes(String key, byte @Nullable [] value) {
-        return value == null ? 0 : ENTRY_OVERHEAD_BYTES + Fields.utf8Length(key) + value.length;
+        return value == null ? 0 : ENTRY_OVERHEAD_BYTES + Utf8.length(key) + value.length;
     }
 
     private static long tableBytes(String name, Tree<byte[]> table) {
-        return table.size() == 0 ? 0 : ENTRY_OVERHEAD_BYTES + Fields.utf8Length(name);
+        return table.size() == 0 ? 0 : ENTRY_OVERHEAD_BYTES + Utf8.length(name);
     }
 }

@@ -7,7 +7,8 @@ import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.SharedState.Ephemeral;
 import carousel.blocks.internal.replication.Member;
 import carousel.blocks.internal.replication.Snapshots;
-import java.nio.ByteBuffer;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot format of a {@link SharedState}. Snapshots are stored on disk, so a change needs a new kind of record.
- * Each chunk is a sequence of whole records in the encoding of {@link Fields}.
+ * Each chunk is a sequence of whole records in the encoding of {@link Encoder}.
  *
  * <pre>
  * u8 1  TABLE      string name; applies to the entries that follow
@@ -54,7 +55,7 @@ final class StateChunks {
 
         @Override
         public byte @Nullable [] nextChunk() {
-            Fields chunk = new Fields();
+            Encoder chunk = new Encoder();
             boolean hasMore = true;
             while (hasMore && chunk.size() < Snapshots.CHUNK_BYTES) {
                 hasMore = advance(chunk);
@@ -63,10 +64,10 @@ final class StateChunks {
         }
 
         /** Writes at most one record. Returns false at the end of the state. */
-        private boolean advance(Fields chunk) {
+        private boolean advance(Encoder chunk) {
             if (entries.hasNext()) {
                 Map.Entry<String, byte[]> entry = entries.next();
-                chunk.putByte(ENTRY).putString(entry.getKey()).putArray(entry.getValue());
+                chunk.putByte(ENTRY).putString(entry.getKey()).putNullableBytes(entry.getValue());
             } else if (tables.hasNext()) {
                 Map.Entry<String, Tree<byte[]>> table = tables.next();
                 chunk.putByte(TABLE).putString(table.getKey());
@@ -91,7 +92,7 @@ final class StateChunks {
             return true;
         }
 
-        private static void put(Fields chunk, Member member) {
+        private static void put(Encoder chunk, Member member) {
             chunk.putInt(member.address().nodeId())
                     .putInt(member.address().processId())
                     .putLong(member.incarnation());
@@ -111,16 +112,16 @@ final class StateChunks {
 
         @Override
         public void addChunk(byte[] chunk) {
-            for (ByteBuffer source = ByteBuffer.wrap(chunk); source.hasRemaining(); ) {
-                byte kind = source.get();
+            for (Decoder source = new Decoder(chunk); source.hasRemaining(); ) {
+                int kind = source.getByte();
                 switch (kind) {
-                    case TABLE -> table = Fields.getString(source);
-                    case ENTRY -> state = state.withEntry(table, Fields.getString(source), Fields.getArray(source));
+                    case TABLE -> table = source.getString();
+                    case ENTRY -> state = state.withEntry(table, source.getString(), source.getNullableBytes());
                     case EPHEMERAL ->
-                        state = state.withOwner(Fields.getString(source), Fields.getString(source), member(source));
+                        state = state.withOwner(source.getString(), source.getString(), member(source));
                     case TICKET -> tickets.add(new Ticket(source.getLong(), member(source)));
                     case LOCK -> {
-                        state = state.withLock(Fields.getString(source), new LockQueue(tickets, source.getLong()));
+                        state = state.withLock(source.getString(), new LockQueue(tickets, source.getLong()));
                         tickets = new ArrayList<>();
                     }
                     default ->
@@ -130,7 +131,7 @@ final class StateChunks {
             }
         }
 
-        private static Member member(ByteBuffer source) {
+        private static Member member(Decoder source) {
             return new Member(new GroupMember(source.getInt(), source.getInt()), source.getLong());
         }
 

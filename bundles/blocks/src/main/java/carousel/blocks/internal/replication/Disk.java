@@ -1,6 +1,8 @@
 package carousel.blocks.internal.replication;
 
 import carousel.blocks.internal.storage.Store;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,5 +1,8 @@
 package carousel.blocks.internal.replication;
 
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+
 /** An entry of the log, with the term of the leader that created it. */
 record Entry(long term, Payload payload) {
     void write(Encoder out) {

@@ -1,5 +1,7 @@
 package carousel.blocks.internal.replication;
 
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -3,6 +3,8 @@ package carousel.blocks.internal.replication;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.Payload.CommandReference;
 import carousel.blocks.internal.replication.Payload.Members;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,15 +39,14 @@ final class Ledger {
         }
 
         private void write(Encoder out) {
-            out.putLong(process)
-                    .putAddress(member.address())
+            Addresses.write(out.putLong(process), member.address())
                     .putLong(member.incarnation())
                     .putLong(firstIncarnation)
                     .putLong(lastNumber);
         }
 
         private static Session read(Decoder in) {
-            return new Session(in.getLong(), new Member(in.getAddress(), in.getLong()), in.getLong(), in.getLong());
+            return new Session(in.getLong(), new Member(Addresses.read(in), in.getLong()), in.getLong(), in.getLong());
         }
     }
 

@@ -1,5 +1,8 @@
 package carousel.blocks.internal.replication;
 
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+
 /**
  * Identifies one history of a group. Terms and log indexes are comparable only within a lineage.
  *

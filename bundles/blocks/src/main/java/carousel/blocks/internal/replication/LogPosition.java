@@ -1,5 +1,8 @@
 package carousel.blocks.internal.replication;
 
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+
 /** The end of a log. The greater position belongs to the more up-to-date log (Z-3). */
 record LogPosition(long term, long index) implements Comparable<LogPosition> {
     static final LogPosition NONE = new LogPosition(0, 0);

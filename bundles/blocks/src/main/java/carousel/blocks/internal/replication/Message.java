@@ -1,6 +1,8 @@
 package carousel.blocks.internal.replication;
 
 import carousel.blocks.internal.replication.Payload.Command;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.util.List;
 
 /** The body of a message between members. {@link Envelope} adds the header. */

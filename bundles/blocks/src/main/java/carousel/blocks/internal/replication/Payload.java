@@ -1,6 +1,8 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.GroupMember;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -67,12 +69,12 @@ sealed interface Payload permits Payload.Command, Payload.CommandReference, Payl
             out.putByte(2)
                     .putList(
                             processes.entrySet(),
-                            (member, to) -> to.putAddress(member.getKey()).putLong(member.getValue()));
+                            (member, to) -> Addresses.write(to, member.getKey()).putLong(member.getValue()));
         }
 
         static Members readFields(Decoder in) {
             NavigableMap<GroupMember, Long> processes = new TreeMap<>();
-            in.getList(from -> Map.entry(from.getAddress(), from.getLong()))
+            in.getList(from -> Map.entry(Addresses.read(from), from.getLong()))
                     .forEach(member -> processes.put(member.getKey(), member.getValue()));
             return new Members(processes);
         }

@@ -1,6 +1,8 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.GroupMember;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -29,7 +31,7 @@ sealed interface Release02Message {
             implements Release02Message {
         @Override
         public ByteBuffer encode() {
-            Encoder out = new Encoder(42).putByte(1).putAddress(initiator).putLong(number);
+            Encoder out = Addresses.write(new Encoder(42).putByte(1), initiator).putLong(number);
             position.write(out);
             out.putLong(clockMillis);
             return (isUpgraded ? out.putByte(1) : out).toBuffer();
@@ -42,11 +44,11 @@ sealed interface Release02Message {
             implements Release02Message {
         @Override
         public ByteBuffer encode() {
-            Encoder out = new Encoder(256).putByte(2).putAddress(initiator).putLong(number);
+            Encoder out = Addresses.write(new Encoder(256).putByte(2), initiator).putLong(number);
             position.write(out);
             out.putList(
                     applied.entrySet(),
-                    (entry, to) -> to.putAddress(entry.getKey().member())
+                    (entry, to) -> Addresses.write(to, entry.getKey().member())
                             .putLong(entry.getKey().number())
                             .putLong(entry.getValue()));
             return concatenate(out, ByteBuffer.wrap(bytes));
@@ -87,11 +89,11 @@ sealed interface Release02Message {
                 case 0 -> new Begin(in.getLong());
                 case 1 ->
                     new Have(
-                            in.getAddress(),
+                            Addresses.read(in),
                             in.getLong(),
                             LogPosition.read(in),
                             in.getLong(),
-                            in.rest().hasRemaining());
+                            in.hasRemaining());
                 case 2 -> readTransfer(in);
                 case 3 -> new Command(in.getLong(), in.getLong(), in.rest());
                 case 4 -> new Received(in.getLong());
@@ -103,15 +105,12 @@ sealed interface Release02Message {
     }
 
     private static Transfer readTransfer(Decoder in) {
-        GroupMember initiator = in.getAddress();
+        GroupMember initiator = Addresses.read(in);
         long number = in.getLong();
         LogPosition position = LogPosition.read(in);
         Map<Author, Long> applied = new HashMap<>();
-        in.getList(from -> Map.entry(new Author(from.getAddress(), from.getLong()), from.getLong()))
+        in.getList(from -> Map.entry(new Author(Addresses.read(from), from.getLong()), from.getLong()))
                 .forEach(entry -> applied.put(entry.getKey(), entry.getValue()));
-        ByteBuffer rest = in.rest();
-        byte[] bytes = new byte[rest.remaining()];
-        rest.get(bytes);
-        return new Transfer(initiator, number, position, applied, bytes);
+        return new Transfer(initiator, number, position, applied, in.getRaw(in.rest().remaining()));
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.blocks.SimulatedDisk;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
+import carousel.text.wire.Decoder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package carousel.blocks.internal.replication;
 
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -96,7 +98,7 @@ final class Journal implements Machine {
             chunks.add(new Encoder(256)
                     .putList(
                             members,
-                            (member, out) -> out.putAddress(member.address()).putLong(member.incarnation()))
+                            (member, out) -> Addresses.write(out, member.address()).putLong(member.incarnation()))
                     .putList(
                             events.subList(first, Math.min(events.size(), first + EVENTS_PER_CHUNK)),
                             (event, out) -> out.putLong(event.stamp()).putLong(event.command()))
@@ -114,7 +116,7 @@ final class Journal implements Machine {
             @Override
             public void addChunk(byte[] chunk) {
                 Decoder in = new Decoder(chunk);
-                restoredMembers = in.getList(from -> new Member(from.getAddress(), from.getLong()));
+                restoredMembers = in.getList(from -> new Member(Addresses.read(from), from.getLong()));
                 restored.addAll(in.getList(from -> new Event(from.getLong(), from.getLong())));
             }
 

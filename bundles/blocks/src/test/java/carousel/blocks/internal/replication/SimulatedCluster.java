@@ -3,9 +3,10 @@ package carousel.blocks.internal.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.blocks.SimulatedDisk;
-import carousel.blocks.TimedGroup;
 import carousel.blocks.SimulatedThreads.SimulatedProcess;
+import carousel.blocks.TimedGroup;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.text.wire.Encoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
