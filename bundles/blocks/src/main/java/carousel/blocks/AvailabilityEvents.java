@@ -1,7 +1,6 @@
 package carousel.blocks;
 
 import carousel.blocks.internal.callbacks.Callbacks;
-import carousel.blocks.internal.callbacks.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -41,7 +40,7 @@ final class AvailabilityEvents {
 
     private final class Registration implements Subscription {
         private final AvailabilityListener listener;
-        private final Executor calls = new SerialExecutor(callbacks::runApplication);
+        private final Executor calls = callbacks.newApplicationQueue();
 
         // Guarded by the monitor of AvailabilityEvents.
         private int queued;

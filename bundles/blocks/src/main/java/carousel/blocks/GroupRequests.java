@@ -8,7 +8,6 @@ import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.PendingRequests;
 import carousel.blocks.internal.callbacks.Callbacks;
-import carousel.blocks.internal.callbacks.SerialExecutor;
 import carousel.text.log.Futures;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -88,7 +87,7 @@ public final class GroupRequests implements AutoCloseable {
     GroupRequests(Cpg cpg, String group, Responder responder, Callbacks callbacks) {
         this.responder = responder;
         this.callbacks = callbacks;
-        responderCalls = new SerialExecutor(callbacks::runApplication);
+        responderCalls = callbacks.newApplicationQueue();
         synchronized (this) { // The monitor blocks callbacks to the Listener until session is assigned.
             session = cpg.join(group, new Listener());
             outbox = new Outbox(session);

@@ -2,7 +2,6 @@ package carousel.blocks;
 
 import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.callbacks.Callbacks;
-import carousel.blocks.internal.callbacks.SerialExecutor;
 import carousel.blocks.internal.objects.Commands.LockAction;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
@@ -70,7 +69,7 @@ final class LockRequests {
         this.queues = queues;
         this.callbacks = callbacks;
         this.lastNumber = new AtomicLong(lastNumber);
-        serial = new SerialExecutor(callbacks::runOwn);
+        serial = callbacks.newOwnQueue();
     }
 
     /** One attempt to get a lock, and then the possession of it. Its futures run no application code. */

@@ -1,7 +1,6 @@
 package carousel.blocks;
 
 import carousel.blocks.internal.callbacks.Callbacks;
-import carousel.blocks.internal.callbacks.SerialExecutor;
 import carousel.blocks.internal.objects.Tree;
 import java.util.Iterator;
 import java.util.Map;
@@ -65,7 +64,7 @@ final class Watch<V> {
         this.valueBytes = valueBytes;
         this.receiver = receiver;
         this.callbacks = callbacks;
-        calls = new SerialExecutor(callbacks::runApplication);
+        calls = callbacks.newApplicationQueue();
     }
 
     /** Reports the current entries. Call it after this object has begun to receive changes, so that none is missed. */

@@ -1,6 +1,7 @@
 package carousel.blocks.internal.callbacks;
 
 import carousel.blocks.internal.replication.CallbackExecutor;
+import carousel.text.concurrent.SerialExecutor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -168,11 +169,17 @@ public final class Callbacks {
         return listenerFailures.get();
     }
 
-    static void runLoggingFailure(Runnable task) {
-        try {
-            task.run();
-        } catch (Throwable failure) { // The tasks that are queued after this one must still run.
-            LOG.error("A callback failed", failure);
-        }
+    /** Returns an executor that runs tasks like {@link #runOwn}, in order and one at a time. */
+    public Executor newOwnQueue() {
+        return new SerialExecutor(own, Callbacks::logFailure);
+    }
+
+    /** Returns an executor that runs tasks like {@link #runApplication}, in order and one at a time. */
+    public Executor newApplicationQueue() {
+        return new SerialExecutor(this::runApplication, Callbacks::logFailure);
+    }
+
+    private static void logFailure(Throwable failure) {
+        LOG.error("A callback failed", failure);
     }
 }
