@@ -237,14 +237,14 @@ public final class Coordinator implements AutoCloseable {
     public void awaitAvailable(Duration timeout) throws InterruptedException {
         CompletableFuture<Void> ready = objects.replica().ready();
         try {
-            ready.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException e) {
-            throw Operation.unchecked(Failures.translate(Objects.requireNonNull(e.getCause())));
-        } catch (TimeoutException e) {
-            throw new NotAppliedException(
-                    CorosyncStatus.TRY_AGAIN,
-                    "Locks and maps did not become available within " + timeout.toMillis() + " ms. "
-                            + status().reason());
+            Futures.await(
+                    ready,
+                    timeout,
+                    failure -> Operation.unchecked(Failures.translate(failure)),
+                    () -> new NotAppliedException(
+                            CorosyncStatus.TRY_AGAIN,
+                            "Locks and maps did not become available within " + timeout.toMillis() + " ms. "
+                                    + status().reason()));
         } finally {
             ready.cancel(false); // The replica would otherwise keep it until the member is available.
         }

@@ -1,6 +1,5 @@
 package carousel.blocks;
 
-import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.text.log.Futures;
 import java.time.Duration;
@@ -50,7 +49,7 @@ public final class DistributedLock {
         try {
             return objects.locks().request(name, Duration.ZERO).outcome.join();
         } catch (CompletionException e) {
-            throw Operation.unchecked(Callbacks.cause(e));
+            throw Operation.unchecked(Futures.cause(e));
         }
     }
 

@@ -4,7 +4,7 @@ import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException;
-import java.util.concurrent.CompletionException;
+import carousel.text.log.Futures;
 
 /** Turns the failures of the replication engine into the public exception types. */
 final class Failures {
@@ -12,8 +12,7 @@ final class Failures {
 
     /** Returns the public form of a failure. Any other exception, such as that of a state machine, is only unwrapped. */
     static Throwable translate(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Futures.cause(failure);
         if (!(cause instanceof ReplicationException known)) {
             return cause;
         }

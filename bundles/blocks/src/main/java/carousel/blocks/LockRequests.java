@@ -343,7 +343,7 @@ final class LockRequests {
                         request.mayBeQueued = action != LockAction.RELEASE;
                         resume(request);
                     } else {
-                        failed(request, Callbacks.cause(failure), mayHaveBeenQueued);
+                        failed(request, Futures.cause(failure), mayHaveBeenQueued);
                     }
                 }));
     }

@@ -77,7 +77,7 @@ final class Operation<T> {
                 (lastStep, failure) -> callbacks.runApplication(() -> {
                     pendingFutures.decrementAndGet();
                     if (failure != null) {
-                        result.completeExceptionally(Callbacks.cause(failure));
+                        result.completeExceptionally(Futures.cause(failure));
                         return;
                     }
                     try {

@@ -102,7 +102,7 @@ final class SharedObjects {
         return new Operation<>(
                 () -> count(translate(replica.readBarrier()).handle((done, failure) -> {
                     if (failure != null) { // A read has no effect, so it can always be repeated.
-                        throw asNotApplied(Callbacks.cause(failure));
+                        throw asNotApplied(Futures.cause(failure));
                     }
                     return () -> query.apply(machine.state());
                 })),
@@ -141,7 +141,7 @@ final class SharedObjects {
             if (failure == null) {
                 completed.increment();
             } else {
-                (Callbacks.cause(failure) instanceof NotAppliedException ? notApplied : unknown).increment();
+                (Futures.cause(failure) instanceof NotAppliedException ? notApplied : unknown).increment();
             }
         });
     }

@@ -2,9 +2,9 @@ package carousel.blocks.internal.callbacks;
 
 import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.text.concurrent.SerialExecutor;
+import carousel.text.log.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -133,15 +133,10 @@ public final class Callbacks {
             if (failure == null) {
                 result.complete(value);
             } else {
-                result.completeExceptionally(cause(failure));
+                result.completeExceptionally(Futures.cause(failure));
             }
         }));
         return result;
-    }
-
-    /** Removes the wrapper that a dependent future puts around a failure. */
-    public static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /**
