@@ -36,8 +36,11 @@ import java.util.concurrent.Executor;
  * own. Futures complete on threads of the library, where a callback that blocks delays no other.
  */
 public final class ReplicatedState implements AutoCloseable {
+    /** The header of a command in the protocol of release 0.2.0, which needs an unfragmented message. */
+    private static final int RELEASE_02_HEADER_BYTES = 1 + 2 * Long.BYTES;
+
     /** The maximum size of a command, in bytes. */
-    public static final int MAX_COMMAND_BYTES = Cpg.MAX_ATOMIC_MESSAGE_BYTES - StateMessage.COMMAND_HEADER_BYTES;
+    public static final int MAX_COMMAND_BYTES = Cpg.MAX_ATOMIC_MESSAGE_BYTES - RELEASE_02_HEADER_BYTES;
 
     /** The maximum number of pending commands per member. */
     public static final int MAX_WAITING = Replica.MAX_PENDING;
