@@ -1,19 +1,12 @@
 package carousel.embedded;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import carousel.text.wire.AesGcm;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
-import javax.crypto.Cipher;
-import javax.crypto.Mac;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,27 +17,17 @@ final class ListFrames {
     /** The time that a peer has to send a whole frame. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final int NONCE_BYTES = 12;
-    private static final int TAG_BYTES = 16;
+    private static final byte[] NO_CONTEXT = {};
 
-    private final byte @Nullable [] clusterKey;
+    private final @Nullable AesGcm cipher;
 
     /** @param clusterKey null if the ring is unencrypted */
     ListFrames(byte @Nullable [] clusterKey) {
-        this.clusterKey = clusterKey;
+        cipher = clusterKey == null ? null : new AesGcm(clusterKey, "carousel member list");
     }
 
     void write(Socket socket, byte[] content) throws IOException {
-        byte[] body = content;
-        if (clusterKey != null) {
-            byte[] nonce = new byte[NONCE_BYTES];
-            new SecureRandom().nextBytes(nonce);
-            byte[] encrypted = crypt(Cipher.ENCRYPT_MODE, clusterKey, nonce, content, 0);
-            body = ByteBuffer.allocate(NONCE_BYTES + encrypted.length)
-                    .put(nonce)
-                    .put(encrypted)
-                    .array();
-        }
+        byte[] body = cipher == null ? content : cipher.encrypt(content, NO_CONTEXT);
         socket.getOutputStream()
                 .write(ByteBuffer.allocate(Integer.BYTES + body.length)
                         .putInt(body.length)
@@ -59,14 +42,18 @@ final class ListFrames {
      */
     byte[] read(Socket socket, int maxContentBytes) throws IOException {
         long deadlineNanos = System.nanoTime() + TIMEOUT_NANOS;
-        int overheadBytes = clusterKey == null ? 0 : NONCE_BYTES + TAG_BYTES;
+        int overheadBytes = cipher == null ? 0 : AesGcm.OVERHEAD_BYTES;
         int length =
                 ByteBuffer.wrap(readFully(socket, Integer.BYTES, deadlineNanos)).getInt();
         if (length < overheadBytes || length > maxContentBytes + overheadBytes) {
             throw new IOException("the frame has the invalid length " + length);
         }
         byte[] body = readFully(socket, length, deadlineNanos);
-        return clusterKey == null ? body : crypt(Cipher.DECRYPT_MODE, clusterKey, body, body, NONCE_BYTES);
+        byte[] content = cipher == null ? body : cipher.decrypt(body, NO_CONTEXT);
+        if (content == null) {
+            throw new IOException("the frame does not match the cluster key");
+        }
+        return content;
     }
 
     private static byte[] readFully(Socket socket, int length, long deadlineNanos) throws IOException {
@@ -85,20 +72,5 @@ final class ListFrames {
             filled += count;
         }
         return bytes;
-    }
-
-    /** Uses a key that is derived for this purpose alone. The nonce is the beginning of its array. */
-    private static byte[] crypt(int mode, byte[] clusterKey, byte[] nonce, byte[] input, int offset)
-            throws IOException {
-        try {
-            Mac derivation = Mac.getInstance("HmacSHA256");
-            derivation.init(new SecretKeySpec(clusterKey, "HmacSHA256"));
-            SecretKeySpec key = new SecretKeySpec(derivation.doFinal("carousel member list".getBytes(UTF_8)), "AES");
-            Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-            cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce, 0, NONCE_BYTES));
-            return cipher.doFinal(input, offset, input.length - offset);
-        } catch (GeneralSecurityException e) {
-            throw new IOException("the frame does not match the cluster key", e);
-        }
     }
 }
