@@ -120,7 +120,9 @@ final class ListAgreement {
     void groupChanged(Collection<Integer> nodes) {
         group = Set.copyOf(nodes);
         announced.clear(); // A node may have restarted without its disk.
-        if (!group.isEmpty()) {
+        if (group.isEmpty()) {
+            lastProposal = null; // It may have been lost with the session.
+        } else {
             node.send(Message.ANNOUNCEMENT, stored);
         }
     }

@@ -3,7 +3,6 @@ package carousel.embedded;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
-import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
@@ -12,6 +11,8 @@ import carousel.api.node.Node;
 import carousel.api.process.DaemonThreads;
 import carousel.api.totem.RingId;
 import carousel.framework.ConfigurationText.Member;
+import carousel.text.group.RejoiningSession;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -134,8 +135,10 @@ final class RingMembers implements AutoCloseable {
         Running running = new Running(node);
         ListAgreement started = new ListAgreement(self.id(), list, running, System::nanoTime, timeout);
         agreement = started;
-        running.session.complete(
-                cpg.join(JoinRequest.of(GROUP).withExecutor(this::onWorker).withCurrentRing(), new Listener(started)));
+        RejoiningSession session = new RejoiningSession(new Listener(started), this::onWorkerLater, LOG);
+        running.session = session;
+        JoinRequest request = JoinRequest.of(GROUP).withExecutor(this::onWorker).withCurrentRing();
+        session.join(listener -> cpg.join(request, listener));
         var unused = worker.scheduleWithFixedDelay(() -> tick(started, running), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -276,6 +279,17 @@ final class RingMembers implements AutoCloseable {
         }
     }
 
+    private void onWorkerLater(Runnable task, long delayNanos) {
+        try {
+            Futures.ignore(worker.schedule(
+                    Futures.loggingFailure(LOG, "Joining the member list's group", task),
+                    delayNanos,
+                    TimeUnit.NANOSECONDS));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The member list's group is not joined again, because the node is closed");
+        }
+    }
+
     /** Stops the threads, and waits briefly until they no longer write to the data directory. */
     @Override
     public void close() {
@@ -295,8 +309,8 @@ final class RingMembers implements AutoCloseable {
     private final class Running implements ListAgreement.Node {
         private final Node node;
 
-        /** The group's first callback can run before {@link Cpg#join} has returned. */
-        private final CompletableFuture<CpgSession> session = new CompletableFuture<>();
+        /** Set before the group is joined. Its listener needs the agreement, which needs this object. */
+        private volatile @Nullable RejoiningSession session;
 
         private MemberList applied = list;
 
@@ -314,7 +328,7 @@ final class RingMembers implements AutoCloseable {
                     .put(type.code)
                     .put(content)
                     .flip();
-            var unused = session.join().multicast(message).exceptionally(failure -> {
+            var unused = Objects.requireNonNull(session).multicast(message).exceptionally(failure -> {
                 LOG.debug("Cannot send the member list: {}", failure.toString());
                 return null;
             });
@@ -418,6 +432,12 @@ final class RingMembers implements AutoCloseable {
         @Override
         public void ringChanged(RingId ring, List<Integer> members) {
             running.ringChanged(members);
+        }
+
+        @Override
+        public void sessionEnded(String reason) {
+            LOG.debug("The member list's group session has ended and will be opened again: {}", reason);
+            running.groupChanged(List.of());
         }
     }
 }
