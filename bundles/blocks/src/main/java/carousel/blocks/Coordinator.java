@@ -9,7 +9,7 @@ import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.SystemEnvironment;
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.storage.DiskStore;
-import carousel.blocks.internal.storage.Store;
+import carousel.blocks.internal.storage.ReplicaStore;
 import carousel.text.log.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -170,12 +170,12 @@ public final class Coordinator implements AutoCloseable {
          * @throws carousel.api.CorosyncException if the group name is invalid or the cpg service has stopped
          */
         public Coordinator open() {
-            Store store =
+            ReplicaStore store =
                     dataDirectory == null ? null : DiskStore.in(dataDirectory, dataOwner + ", group \"" + group + "\"");
             return open(store, SystemEnvironment.INSTANCE, Callbacks.create(executor));
         }
 
-        Coordinator open(@Nullable Store store, Environment environment, Callbacks callbacks) {
+        Coordinator open(@Nullable ReplicaStore store, Environment environment, Callbacks callbacks) {
             ReplicaSettings settings = ReplicaSettings.of(group, voters, Runnable::run)
                     .withStore(store)
                     .withTimeout(operationTimeout);
@@ -240,7 +240,7 @@ public final class Coordinator implements AutoCloseable {
             Futures.await(
                     ready,
                     timeout,
-                    failure -> Operation.unchecked(Failures.translate(failure)),
+                    failure -> DeferredOperation.unchecked(Failures.translate(failure)),
                     () -> new NotAppliedException(
                             CorosyncStatus.TRY_AGAIN,
                             "Locks and maps did not become available within " + timeout.toMillis() + " ms. "

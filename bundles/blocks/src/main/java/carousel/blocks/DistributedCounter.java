@@ -1,6 +1,6 @@
 package carousel.blocks;
 
-import carousel.blocks.internal.objects.Commands;
+import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.SharedState;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,9 +35,9 @@ public final class DistributedCounter {
         return add(delta).async();
     }
 
-    private Operation<Long> add(long delta) {
+    private DeferredOperation<Long> add(long delta) {
         return objects.write(
-                limit -> Commands.add(table, name, limit, delta), previous -> Commands.decodeCount(previous) + delta);
+                limit -> ObjectCommands.add(table, name, limit, delta), previous -> ObjectCommands.decodeCount(previous) + delta);
     }
 
     /** Sets the counter if it has the expected value, and returns whether it had. */
@@ -50,16 +50,16 @@ public final class DistributedCounter {
         return replace(expected, value).async();
     }
 
-    private Operation<Boolean> replace(long expected, long value) {
+    private DeferredOperation<Boolean> replace(long expected, long value) {
         return objects.write(
-                limit -> Commands.put(
+                limit -> ObjectCommands.put(
                         table,
                         name,
                         limit,
-                        Commands.CONDITIONAL,
-                        Commands.encodeCount(expected),
-                        Commands.encodeCount(value)),
-                previous -> Commands.decodeCount(previous) == expected);
+                        ObjectCommands.CONDITIONAL,
+                        ObjectCommands.encodeCount(expected),
+                        ObjectCommands.encodeCount(value)),
+                previous -> ObjectCommands.decodeCount(previous) == expected);
     }
 
     /** Returns the current value. */
@@ -82,6 +82,6 @@ public final class DistributedCounter {
     }
 
     private long value(SharedState state) {
-        return Commands.decodeCount(state.table(table).get(name));
+        return ObjectCommands.decodeCount(state.table(table).get(name));
     }
 }

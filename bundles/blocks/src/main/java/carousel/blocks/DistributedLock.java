@@ -49,7 +49,7 @@ public final class DistributedLock {
         try {
             return objects.locks().request(name, Duration.ZERO).outcome.join();
         } catch (CompletionException e) {
-            throw Operation.unchecked(Futures.cause(e));
+            throw DeferredOperation.unchecked(Futures.cause(e));
         }
     }
 
@@ -72,7 +72,7 @@ public final class DistributedLock {
             Futures.ignore(request.release());
             throw e;
         } catch (ExecutionException e) {
-            throw Operation.unchecked(Objects.requireNonNull(e.getCause()));
+            throw DeferredOperation.unchecked(Objects.requireNonNull(e.getCause()));
         }
     }
 

@@ -1,10 +1,10 @@
 package carousel.blocks;
 
-import static carousel.blocks.internal.objects.Commands.CONDITIONAL;
-import static carousel.blocks.internal.objects.Commands.EPHEMERAL;
+import static carousel.blocks.internal.objects.ObjectCommands.CONDITIONAL;
+import static carousel.blocks.internal.objects.ObjectCommands.EPHEMERAL;
 
 import carousel.api.CorosyncStatus;
-import carousel.blocks.internal.objects.Commands;
+import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.SharedState;
 import java.util.Arrays;
 import java.util.Map;
@@ -182,18 +182,18 @@ public final class DistributedMap<V> {
         return replace(key, expected, Optional.of(value)).async();
     }
 
-    private Operation<Optional<V>> set(String key, int flags, Optional<V> value) {
+    private DeferredOperation<Optional<V>> set(String key, int flags, Optional<V> value) {
         return objects.write(
-                limit -> Commands.put(table, Limits.checkKey(key), limit, flags, null, encodeIfPresent(value)),
+                limit -> ObjectCommands.put(table, Limits.checkKey(key), limit, flags, null, encodeIfPresent(value)),
                 previous -> decodePrevious(key, previous));
     }
 
-    private Operation<Boolean> replace(String key, V expected, Optional<V> value) {
+    private DeferredOperation<Boolean> replace(String key, V expected, Optional<V> value) {
         AtomicReference<byte[]> encoded = new AtomicReference<>();
         return objects.write(
                 limit -> {
                     encoded.set(encode(expected).clone());
-                    return Commands.put(
+                    return ObjectCommands.put(
                             table, Limits.checkKey(key), limit, CONDITIONAL, encoded.get(), encodeIfPresent(value));
                 },
                 previous -> Arrays.equals(previous, encoded.get()));

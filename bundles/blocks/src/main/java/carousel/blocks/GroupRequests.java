@@ -66,7 +66,7 @@ public final class GroupRequests implements AutoCloseable {
 
     // All guarded by this.
     private final CpgSession session;
-    private final Outbox outbox;
+    private final ThrottledSender outbox;
     private long lastNumber;
     private int pending;
     private boolean closed;
@@ -90,7 +90,7 @@ public final class GroupRequests implements AutoCloseable {
         responderCalls = callbacks.newApplicationQueue();
         synchronized (this) { // The monitor blocks callbacks to the Listener until session is assigned.
             session = cpg.join(group, new Listener());
-            outbox = new Outbox(session);
+            outbox = new ThrottledSender(session);
         }
     }
 

@@ -2,11 +2,11 @@ package carousel.blocks;
 
 import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.callbacks.Callbacks;
-import carousel.blocks.internal.objects.Commands.LockAction;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
+import carousel.blocks.internal.objects.ObjectCommands.LockAction;
 import carousel.blocks.internal.objects.Tree;
-import carousel.blocks.internal.replication.Member;
+import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.text.log.Futures;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -62,7 +62,7 @@ final class LockRequests {
     private @Nullable RuntimeException end;
 
     /** This member, or null while it is not available. */
-    private @Nullable Member self;
+    private @Nullable ReplicaMember self;
 
     /** @param lastNumber a number above those that an earlier process with the same member identity has used */
     LockRequests(Queues queues, Callbacks callbacks, long lastNumber) {
@@ -178,7 +178,7 @@ final class LockRequests {
 
     // ---- Events of the state machine
 
-    void available(Member member) {
+    void available(ReplicaMember member) {
         serial.execute(() -> {
             self = member;
             advanceAll();

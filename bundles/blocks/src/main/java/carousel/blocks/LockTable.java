@@ -3,7 +3,7 @@ package carousel.blocks;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
-import carousel.blocks.internal.replication.Member;
+import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -54,8 +54,8 @@ final class LockTable implements StateMachine {
      * Returns the owner of a member's tickets. It needs no incarnation, because {@link ReplicatedState} reports the
      * departure of one incarnation before the arrival of the next.
      */
-    static Member owner(GroupMember member) {
-        return new Member(member, 0);
+    static ReplicaMember owner(GroupMember member) {
+        return new ReplicaMember(member, 0);
     }
 
     LockQueue queue() {
@@ -105,7 +105,7 @@ final class LockTable implements StateMachine {
         long token = bytes.getLong();
         List<Ticket> tickets = new ArrayList<>();
         while (bytes.hasRemaining()) {
-            Member member = owner(new GroupMember(bytes.getInt(), bytes.getInt()));
+            ReplicaMember member = owner(new GroupMember(bytes.getInt(), bytes.getInt()));
             tickets.add(new Ticket(bytes.getLong(), member));
         }
         queue = new LockQueue(tickets, token);

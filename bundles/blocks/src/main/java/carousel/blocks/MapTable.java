@@ -6,7 +6,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.objects.Tree;
 import carousel.blocks.internal.objects.Utf8;
-import carousel.blocks.internal.replication.Snapshots;
+import carousel.blocks.internal.replication.ChunkedSnapshots;
 import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * state     string key, string value; repeated for each entry. A chunk of a snapshot has the same format
  * </pre>
  */
-final class MapTable implements StateMachine, Snapshots {
+final class MapTable implements StateMachine, ChunkedSnapshots {
     private static final int FULL = -2;
 
     /** The command that sets or removes a key unconditionally. */
@@ -37,16 +37,16 @@ final class MapTable implements StateMachine, Snapshots {
     /** The command that sets or removes a key only if it has the expected value. */
     static final byte REPLACE = 1;
 
-    private final @Nullable Watch<String> watch;
+    private final @Nullable MapWatch<String> watch;
     private final long maxBytes;
 
     // Written only by the state machine's thread.
     private volatile Tree<String> values = Tree.empty();
     private long bytes;
 
-    MapTable(String name, Watch.@Nullable Receiver<String> listener, long maxBytes, Callbacks callbacks) {
+    MapTable(String name, MapWatch.@Nullable Receiver<String> listener, long maxBytes, Callbacks callbacks) {
         this.maxBytes = maxBytes;
-        watch = listener == null ? null : new Watch<>(name, "", () -> values, String::length, listener, callbacks);
+        watch = listener == null ? null : new MapWatch<>(name, "", () -> values, String::length, listener, callbacks);
         if (watch != null) {
             watch.start();
         }

@@ -74,7 +74,7 @@ public final class ReplicatedMap implements AutoCloseable {
         return open(cpg, name, size, (key, previous, value) -> listener.changed(key, Optional.ofNullable(value)));
     }
 
-    private static ReplicatedMap open(Cpg cpg, String name, int size, Watch.@Nullable Receiver<String> listener) {
+    private static ReplicatedMap open(Cpg cpg, String name, int size, MapWatch.@Nullable Receiver<String> listener) {
         Callbacks callbacks = Callbacks.create(null);
         MapTable table = new MapTable(name, listener, MAX_BYTES, callbacks);
         return new ReplicatedMap(table, ReplicatedState.join(cpg, name, size, table), callbacks);

@@ -2,14 +2,14 @@ package carousel.blocks;
 
 import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.callbacks.Callbacks;
-import carousel.blocks.internal.objects.Commands;
 import carousel.blocks.internal.objects.LockQueue;
+import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.ObjectMachine;
 import carousel.blocks.internal.objects.SharedState;
 import carousel.blocks.internal.objects.Tree;
 import carousel.blocks.internal.replication.Machine;
-import carousel.blocks.internal.replication.Member;
 import carousel.blocks.internal.replication.Replica;
+import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
@@ -46,7 +46,7 @@ final class SharedObjects {
     private final Replica replica;
 
     /** The watches of each table. The lists are immutable. */
-    private final Map<String, List<Watch<byte[]>>> watches = new ConcurrentHashMap<>();
+    private final Map<String, List<MapWatch<byte[]>>> watches = new ConcurrentHashMap<>();
 
     private final AtomicInteger pendingFutures = new AtomicInteger();
     private final LongAdder completed = new LongAdder();
@@ -98,8 +98,8 @@ final class SharedObjects {
     }
 
     /** Returns a linearizable read. */
-    <T> Operation<T> read(Function<SharedState, T> query) {
-        return new Operation<>(
+    <T> DeferredOperation<T> read(Function<SharedState, T> query) {
+        return new DeferredOperation<>(
                 () -> count(translate(replica.readBarrier()).handle((done, failure) -> {
                     if (failure != null) { // A read has no effect, so it can always be repeated.
                         throw asNotApplied(Futures.cause(failure));
@@ -114,7 +114,7 @@ final class SharedObjects {
     private static RuntimeException asNotApplied(Throwable failure) {
         return failure instanceof OutcomeUnknownException timeout
                 ? new NotAppliedException(CorosyncStatus.TRY_AGAIN, String.valueOf(timeout.getMessage()))
-                : Operation.unchecked(failure);
+                : DeferredOperation.unchecked(failure);
     }
 
     /**
@@ -122,14 +122,14 @@ final class SharedObjects {
      *
      * @param command builds the command from the limit of the state's size, and may throw
      */
-    <T> Operation<T> write(LongFunction<ByteBuffer> command, WriteResult<T> result) {
-        return new Operation<>(
+    <T> DeferredOperation<T> write(LongFunction<ByteBuffer> command, WriteResult<T> result) {
+        return new DeferredOperation<>(
                 () -> count(translate(replica.submit(command.apply(maxStateBytes)))
                         .thenApply(response -> {
-                            if (Commands.isFull(response)) {
+                            if (ObjectCommands.isFull(response)) {
                                 throw Limits.stateFull("maxStateBytes", maxStateBytes);
                             }
-                            return () -> result.from(Commands.previous(response));
+                            return () -> result.from(ObjectCommands.previous(response));
                         })),
                 true,
                 callbacks,
@@ -151,11 +151,11 @@ final class SharedObjects {
         return operation.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.translate(failure)));
     }
 
-    Subscription watch(String table, String mapName, String prefix, Watch.Receiver<byte[]> receiver) {
-        Watch<byte[]> watch = new Watch<>(
+    Subscription watch(String table, String mapName, String prefix, MapWatch.Receiver<byte[]> receiver) {
+        MapWatch<byte[]> watch = new MapWatch<>(
                 mapName, prefix, () -> machine.state().table(table), value -> value.length, receiver, callbacks);
         watches.merge(table, List.of(watch), (present, added) -> {
-            List<Watch<byte[]>> all = new ArrayList<>(present);
+            List<MapWatch<byte[]>> all = new ArrayList<>(present);
             all.addAll(added);
             return all;
         });
@@ -163,7 +163,7 @@ final class SharedObjects {
         return () -> {
             watch.close();
             watches.computeIfPresent(table, (name, present) -> {
-                List<Watch<byte[]>> rest = new ArrayList<>(present);
+                List<MapWatch<byte[]>> rest = new ArrayList<>(present);
                 rest.remove(watch);
                 return rest.isEmpty() ? null : rest;
             });
@@ -198,17 +198,17 @@ final class SharedObjects {
         }
 
         @Override
-        public CompletableFuture<?> send(Commands.LockAction action, String name, long number) {
-            return translate(replica.submit(Commands.lock(action, name, number)));
+        public CompletableFuture<?> send(ObjectCommands.LockAction action, String name, long number) {
+            return translate(replica.submit(ObjectCommands.lock(action, name, number)));
         }
     }
 
     private final class Observer implements ObjectMachine.Observer {
-        private @Nullable Member self;
+        private @Nullable ReplicaMember self;
 
         @Override
         public void entryChanged(String table, String key) {
-            for (Watch<byte[]> watch : watches.getOrDefault(table, List.of())) {
+            for (MapWatch<byte[]> watch : watches.getOrDefault(table, List.of())) {
                 watch.entryChanged(key);
             }
         }
@@ -222,12 +222,12 @@ final class SharedObjects {
 
         @Override
         public void replaced() {
-            watches.values().forEach(ofTable -> ofTable.forEach(Watch::replaced));
+            watches.values().forEach(ofTable -> ofTable.forEach(MapWatch::replaced));
             locks.replaced();
         }
 
         @Override
-        public void available(Member member) {
+        public void available(ReplicaMember member) {
             if (self != null && !self.equals(member)) {
                 unavailable(); // The group has dropped this member's locks and ephemeral entries in between.
             }

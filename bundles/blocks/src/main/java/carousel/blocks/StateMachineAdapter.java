@@ -1,8 +1,8 @@
 package carousel.blocks;
 
+import carousel.blocks.internal.replication.ChunkedSnapshots;
 import carousel.blocks.internal.replication.Machine;
-import carousel.blocks.internal.replication.Member;
-import carousel.blocks.internal.replication.Snapshots;
+import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.WholeState;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -27,7 +27,7 @@ final class StateMachineAdapter implements Machine, WholeState {
 
     /** Returns the state machine, after saving its initial state if this is the first change. */
     private StateMachine changing() {
-        if (!isUsed && !(machine instanceof Snapshots)) {
+        if (!isUsed && !(machine instanceof ChunkedSnapshots)) {
             try {
                 initialState = machine.save();
             } catch (RuntimeException e) {
@@ -40,17 +40,17 @@ final class StateMachineAdapter implements Machine, WholeState {
     }
 
     @Override
-    public byte[] apply(Member sender, long stamp, ByteBuffer command) {
+    public byte[] apply(ReplicaMember sender, long stamp, ByteBuffer command) {
         return changing().apply(sender.address(), stamp, command);
     }
 
     @Override
-    public void membersChanged(List<Member> members, long stamp) {
-        changing().membersChanged(members.stream().map(Member::address).toList(), stamp);
+    public void membersChanged(List<ReplicaMember> members, long stamp) {
+        changing().membersChanged(members.stream().map(ReplicaMember::address).toList(), stamp);
     }
 
     @Override
-    public void available(Member self) {
+    public void available(ReplicaMember self) {
         machine.availabilityChanged(true);
     }
 
@@ -71,7 +71,7 @@ final class StateMachineAdapter implements Machine, WholeState {
 
     @Override
     public Snapshot snapshot() {
-        if (machine instanceof Snapshots streaming) {
+        if (machine instanceof ChunkedSnapshots streaming) {
             return streaming.snapshot();
         }
         ByteBuffer saved = ByteBuffer.wrap(machine.save());
@@ -94,7 +94,7 @@ final class StateMachineAdapter implements Machine, WholeState {
 
     @Override
     public Restore restore() {
-        if (machine instanceof Snapshots streaming) {
+        if (machine instanceof ChunkedSnapshots streaming) {
             return streaming.restore();
         }
         Deque<byte[]> chunks = new ArrayDeque<>();

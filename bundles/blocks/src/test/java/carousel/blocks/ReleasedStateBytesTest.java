@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.callbacks.Callbacks;
-import carousel.blocks.internal.objects.Commands;
-import carousel.blocks.internal.objects.Commands.LockAction;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
+import carousel.blocks.internal.objects.ObjectCommands;
+import carousel.blocks.internal.objects.ObjectCommands.LockAction;
 import carousel.blocks.internal.objects.ObjectMachine;
-import carousel.blocks.internal.replication.Member;
-import carousel.blocks.internal.replication.Snapshots;
+import carousel.blocks.internal.replication.ChunkedSnapshots;
+import carousel.blocks.internal.replication.ReplicaMember;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * one value per paragraph. The last value is the snapshot.
  */
 class ReleasedStateBytesTest {
-    private static final Member SENDER = new Member(new GroupMember(1, 2), 3);
+    private static final ReplicaMember SENDER = new ReplicaMember(new GroupMember(1, 2), 3);
 
     private static final String OBJECTS = """
             01000000017400000002c3a4000000000000270f00ffffffff0000000104
@@ -81,7 +81,7 @@ class ReleasedStateBytesTest {
         public void replaced() {}
 
         @Override
-        public void available(Member self) {}
+        public void available(ReplicaMember self) {}
 
         @Override
         public void unavailable() {}
@@ -94,13 +94,13 @@ class ReleasedStateBytesTest {
         ObjectMachine machine = new ObjectMachine(new Ignoring());
         List<ByteBuffer> encoded = new ArrayList<>();
         for (ByteBuffer command : List.of(
-                Commands.put("t", "ä", 9999, 0, null, new byte[] {4}),
-                Commands.put("t", "ä", 9999, Commands.CONDITIONAL | Commands.EPHEMERAL, new byte[] {4}, new byte[0]),
-                Commands.add("c", "n", 9999, -5))) {
+                ObjectCommands.put("t", "ä", 9999, 0, null, new byte[] {4}),
+                ObjectCommands.put("t", "ä", 9999, ObjectCommands.CONDITIONAL | ObjectCommands.EPHEMERAL, new byte[] {4}, new byte[0]),
+                ObjectCommands.add("c", "n", 9999, -5))) {
             encoded.add(command);
             encoded.add(ByteBuffer.wrap(machine.apply(SENDER, 6, command.duplicate())));
         }
-        ByteBuffer enqueue = Commands.lock(LockAction.ENQUEUE, "l", 7);
+        ByteBuffer enqueue = ObjectCommands.lock(LockAction.ENQUEUE, "l", 7);
         machine.apply(SENDER, 8, enqueue.duplicate());
         encoded.add(enqueue);
         encoded.add(snapshot(machine));
@@ -155,7 +155,7 @@ class ReleasedStateBytesTest {
     void keepsTheEncodingOfACoordinator() {
         ByteBuffer released = check(OBJECTS, objects());
         ObjectMachine restored = new ObjectMachine(new Ignoring());
-        Snapshots.Restore restore = restored.restore();
+        ChunkedSnapshots.Restore restore = restored.restore();
         restore.addChunk(array(released));
         restore.finish();
         assertEquals(released, snapshot(restored));

@@ -1,6 +1,6 @@
 package carousel.blocks;
 
-import carousel.blocks.internal.storage.Store;
+import carousel.blocks.internal.storage.ReplicaStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public final class SimulatedDisk {
     }
 
     /** Returns a store for one run of a member. */
-    public Store newStore() {
+    public ReplicaStore newStore() {
         return new SimulatedStore();
     }
 
@@ -65,7 +65,7 @@ public final class SimulatedDisk {
         }
     }
 
-    private final class SimulatedStore implements Store {
+    private final class SimulatedStore implements ReplicaStore {
         @Override
         public Contents open() {
             syncedCount = entries.size();
@@ -135,7 +135,7 @@ public final class SimulatedDisk {
         public void close() {}
     }
 
-    private final class Writer implements Store.SnapshotWriter {
+    private final class Writer implements ReplicaStore.SnapshotWriter {
         private final List<byte[]> chunks = new ArrayList<>();
 
         @Override

@@ -32,7 +32,7 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(CarouselLockProvider.class);
 
-    private final DistributedMap<Lease> leases;
+    private final DistributedMap<JobLease> leases;
 
     /** Creates a provider on the map {@value #DEFAULT_MAP_NAME}, usually of {@code ClusterNode.coordinator()}. */
     public CarouselLockProvider(Coordinator coordinator) {
@@ -41,14 +41,14 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
 
     /** Creates a provider whose locks are independent of those in other maps. The map must hold nothing else. */
     public CarouselLockProvider(Coordinator coordinator, String mapName) {
-        leases = coordinator.map(mapName, Lease.CODEC);
+        leases = coordinator.map(mapName, JobLease.CODEC);
     }
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         String name = configuration.getName();
-        Lease lease =
-                new Lease(UUID.randomUUID(), configuration.getLockAtMostUntil().toEpochMilli());
+        JobLease lease =
+                new JobLease(UUID.randomUUID(), configuration.getLockAtMostUntil().toEpochMilli());
         try {
             return acquire(name, lease) ? Optional.of(new HeldLock(configuration, lease.owner())) : Optional.empty();
         } catch (OutcomeUnknownException e) {
@@ -59,10 +59,10 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    private boolean acquire(String name, Lease lease) {
+    private boolean acquire(String name, JobLease lease) {
         while (true) {
             // Reading first spares the members a write to disk for each attempt that finds the lock taken.
-            Optional<Lease> current = leases.get(name);
+            Optional<JobLease> current = leases.get(name);
             if (current.isPresent() && !current.get().isExpiredAt(ClockProvider.now())) {
                 return false;
             }
@@ -75,7 +75,7 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
     }
 
     /** Tries to remove a lease that may have been stored although its task will not run. */
-    private void abandon(String name, Lease lease) {
+    private void abandon(String name, JobLease lease) {
         var unused = leases.removeAsync(name, lease).exceptionally(failure -> {
             LOG.warn("The lock {} may stay taken until it expires: {}", name, failure.getMessage());
             return false;
@@ -99,11 +99,11 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
             String name = lockConfiguration.getName();
             Instant keepUntil = lockConfiguration.getLockAtLeastUntil();
             try {
-                Optional<Lease> own = ownLease();
+                Optional<JobLease> own = ownLease();
                 if (own.isEmpty()) {
                     LOG.warn("The lock {} expired and was taken again before its task ended.", name);
                 } else if (keepUntil.isAfter(ClockProvider.now())) {
-                    leases.compareAndSet(name, own.get(), new Lease(owner, keepUntil.toEpochMilli()));
+                    leases.compareAndSet(name, own.get(), new JobLease(owner, keepUntil.toEpochMilli()));
                 } else {
                     leases.remove(name, own.get());
                 }
@@ -115,9 +115,9 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
             String name = extended.getName();
-            Lease lease = new Lease(owner, extended.getLockAtMostUntil().toEpochMilli());
+            JobLease lease = new JobLease(owner, extended.getLockAtMostUntil().toEpochMilli());
             try {
-                Optional<Lease> own = ownLease();
+                Optional<JobLease> own = ownLease();
                 return own.isPresent()
                                 && !own.get().isExpiredAt(ClockProvider.now())
                                 && leases.compareAndSet(name, own.get(), lease)
@@ -129,7 +129,7 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
         }
 
         /** Reads the lease instead of remembering it, because an extension that failed may still have been applied. */
-        private Optional<Lease> ownLease() {
+        private Optional<JobLease> ownLease() {
             return leases.get(lockConfiguration.getName())
                     .filter(lease -> lease.owner().equals(owner));
         }

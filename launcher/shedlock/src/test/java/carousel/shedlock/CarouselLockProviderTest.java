@@ -38,8 +38,8 @@ class CarouselLockProviderTest extends AbstractExtensibleLockProviderIntegration
     private final List<CarouselLockProvider> providers = cluster.nodes().stream()
             .map(node -> new CarouselLockProvider(node.coordinator()))
             .toList();
-    private final DistributedMap<Lease> leases =
-            cluster.node(1).map(CarouselLockProvider.DEFAULT_MAP_NAME, Lease.CODEC);
+    private final DistributedMap<JobLease> leases =
+            cluster.node(1).map(CarouselLockProvider.DEFAULT_MAP_NAME, JobLease.CODEC);
     private final AtomicInteger attempts = new AtomicInteger();
 
     @BeforeEach
@@ -83,7 +83,7 @@ class CarouselLockProviderTest extends AbstractExtensibleLockProviderIntegration
         SimpleLock first = lock(1, "overrun", Duration.ZERO).orElseThrow();
         SimpleLock second = lock(1, "overrun", Duration.ZERO).orElseThrow();
         assertTrue(lock(1, "overrun", HOUR).isPresent());
-        Optional<Lease> successor = leases.get("overrun");
+        Optional<JobLease> successor = leases.get("overrun");
         first.unlock();
         assertEquals(Optional.empty(), second.extend(HOUR.multipliedBy(2), Duration.ZERO));
         assertEquals(successor, leases.get("overrun"));

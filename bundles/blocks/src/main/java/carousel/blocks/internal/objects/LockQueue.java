@@ -1,6 +1,6 @@
 package carousel.blocks.internal.objects;
 
-import carousel.blocks.internal.replication.Member;
+import carousel.blocks.internal.replication.ReplicaMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -17,7 +17,7 @@ public record LockQueue(List<Ticket> tickets, long token) {
     public static final LockQueue FREE = new LockQueue(List.of(), 0);
 
     /** One request for a lock. A member never uses a number for two requests. */
-    public record Ticket(long number, Member member) {}
+    public record Ticket(long number, ReplicaMember member) {}
 
     /** Returns the holder's ticket, or null if the lock is free. */
     public @Nullable Ticket holder() {

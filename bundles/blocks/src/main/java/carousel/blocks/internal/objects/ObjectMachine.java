@@ -3,7 +3,7 @@ package carousel.blocks.internal.objects;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.SharedState.Ephemeral;
 import carousel.blocks.internal.replication.Machine;
-import carousel.blocks.internal.replication.Member;
+import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Applies {@link Commands} to a {@link SharedState}. It runs no application code and never blocks. */
+/** Applies {@link ObjectCommands} to a {@link SharedState}. It runs no application code and never blocks. */
 public final class ObjectMachine implements Machine {
     private static final byte[] NO_RESULT = {};
 
@@ -29,7 +29,7 @@ public final class ObjectMachine implements Machine {
         void replaced();
 
         /** See {@link Machine#available}. */
-        void available(Member self);
+        void available(ReplicaMember self);
 
         /** See {@link Machine#unavailable}. */
         void unavailable();
@@ -51,12 +51,12 @@ public final class ObjectMachine implements Machine {
     }
 
     @Override
-    public byte[] apply(Member sender, long stamp, ByteBuffer bytes) {
+    public byte[] apply(ReplicaMember sender, long stamp, ByteBuffer bytes) {
         Decoder command = new Decoder(bytes);
         int kind = command.getByte();
         return switch (kind) {
-            case Commands.PUT, Commands.ADD -> changeEntry(kind, sender, command);
-            case Commands.ENQUEUE, Commands.ENQUEUE_IF_FREE, Commands.RELEASE -> {
+            case ObjectCommands.PUT, ObjectCommands.ADD -> changeEntry(kind, sender, command);
+            case ObjectCommands.ENQUEUE, ObjectCommands.ENQUEUE_IF_FREE, ObjectCommands.RELEASE -> {
                 changeLock(kind, command.getString(), new Ticket(command.getLong(), sender), stamp);
                 yield NO_RESULT;
             }
@@ -67,28 +67,28 @@ public final class ObjectMachine implements Machine {
         };
     }
 
-    private byte[] changeEntry(int kind, Member sender, Decoder command) {
+    private byte[] changeEntry(int kind, ReplicaMember sender, Decoder command) {
         String table = command.getString();
         String key = command.getString();
         long limitBytes = command.getLong();
         byte[] previous = state.table(table).get(key);
         boolean fits = true;
-        if (kind == Commands.ADD) {
-            byte[] sum = Commands.encodeCount(Commands.decodeCount(previous) + command.getLong());
+        if (kind == ObjectCommands.ADD) {
+            byte[] sum = ObjectCommands.encodeCount(ObjectCommands.decodeCount(previous) + command.getLong());
             fits = set(table, key, sum, null, limitBytes);
         } else {
             int flags = command.getByte();
             byte[] expected = command.getNullableBytes();
             byte[] value = command.getNullableBytes();
-            if ((flags & Commands.CONDITIONAL) == 0 || Arrays.equals(previous, expected)) {
-                fits = set(table, key, value, (flags & Commands.EPHEMERAL) == 0 ? null : sender, limitBytes);
+            if ((flags & ObjectCommands.CONDITIONAL) == 0 || Arrays.equals(previous, expected)) {
+                fits = set(table, key, value, (flags & ObjectCommands.EPHEMERAL) == 0 ? null : sender, limitBytes);
             }
         }
         return fits ? new Encoder().putNullableBytes(previous).toArray() : NO_RESULT;
     }
 
     /** Returns false if the change would grow the state beyond the limit. A state above the limit can still shrink. */
-    private boolean set(String table, String key, byte @Nullable [] value, @Nullable Member owner, long limitBytes) {
+    private boolean set(String table, String key, byte @Nullable [] value, @Nullable ReplicaMember owner, long limitBytes) {
         SharedState next = state.withEntry(table, key, value);
         if (owner != null && value != null) {
             next = next.withOwner(table, key, owner);
@@ -103,9 +103,9 @@ public final class ObjectMachine implements Machine {
 
     private void changeLock(int kind, String name, Ticket ticket, long stamp) {
         LockQueue queue = state.lock(name);
-        if (kind == Commands.RELEASE) {
+        if (kind == ObjectCommands.RELEASE) {
             setLock(name, queue.without(ticket::equals, stamp));
-        } else if (kind == Commands.ENQUEUE || queue.holder() == null) {
+        } else if (kind == ObjectCommands.ENQUEUE || queue.holder() == null) {
             setLock(name, queue.with(ticket, stamp));
         }
     }
@@ -120,8 +120,8 @@ public final class ObjectMachine implements Machine {
     }
 
     @Override
-    public void membersChanged(List<Member> members, long stamp) {
-        Set<Member> present = Set.copyOf(members);
+    public void membersChanged(List<ReplicaMember> members, long stamp) {
+        Set<ReplicaMember> present = Set.copyOf(members);
         // Entries go first, so that the next holder of a lock does not see those of a departed holder.
         for (Map.Entry<String, Ephemeral> entry : state.ephemerals().entries()) {
             Ephemeral ephemeral = entry.getValue();
@@ -135,7 +135,7 @@ public final class ObjectMachine implements Machine {
     }
 
     @Override
-    public void available(Member self) {
+    public void available(ReplicaMember self) {
         observer.available(self);
     }
 

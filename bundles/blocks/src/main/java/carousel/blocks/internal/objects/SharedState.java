@@ -1,6 +1,6 @@
 package carousel.blocks.internal.objects;
 
-import carousel.blocks.internal.replication.Member;
+import carousel.blocks.internal.replication.ReplicaMember;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ public record SharedState(Tree<Tree<byte[]>> tables, Tree<Ephemeral> ephemerals,
     private static final Tree<byte[]> EMPTY_TABLE = Tree.empty();
 
     /** An entry that is removed when its owner departs. */
-    public record Ephemeral(String table, String key, Member owner) {}
+    public record Ephemeral(String table, String key, ReplicaMember owner) {}
 
     /** Returns the entries of a table. The arrays must not be modified. */
     public Tree<byte[]> table(String name) {
@@ -50,7 +50,7 @@ public record SharedState(Tree<Tree<byte[]>> tables, Tree<Ephemeral> ephemerals,
                 .withOwner(name, key, null);
     }
 
-    SharedState withOwner(String table, String key, @Nullable Member owner) {
+    SharedState withOwner(String table, String key, @Nullable ReplicaMember owner) {
         if (owner == null && ephemerals.size() == 0) {
             return this;
         }

@@ -5,8 +5,8 @@ import static java.util.Collections.emptyIterator;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.SharedState.Ephemeral;
-import carousel.blocks.internal.replication.Member;
-import carousel.blocks.internal.replication.Snapshots;
+import carousel.blocks.internal.replication.ChunkedSnapshots;
+import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class StateChunks {
     private StateChunks() {}
 
     /** Encodes one chunk at a time, so that it needs no more memory than that. */
-    static final class Writer implements Snapshots.Snapshot {
+    static final class Writer implements ChunkedSnapshots.Snapshot {
         private final Iterator<Map.Entry<String, Tree<byte[]>>> tables;
         private final Iterator<Map.Entry<String, Ephemeral>> ephemerals;
         private final Iterator<Map.Entry<String, LockQueue>> locks;
@@ -57,7 +57,7 @@ final class StateChunks {
         public byte @Nullable [] nextChunk() {
             Encoder chunk = new Encoder();
             boolean hasMore = true;
-            while (hasMore && chunk.size() < Snapshots.CHUNK_BYTES) {
+            while (hasMore && chunk.size() < ChunkedSnapshots.CHUNK_BYTES) {
                 hasMore = advance(chunk);
             }
             return chunk.size() == 0 ? null : chunk.toArray();
@@ -92,7 +92,7 @@ final class StateChunks {
             return true;
         }
 
-        private static void put(Encoder chunk, Member member) {
+        private static void put(Encoder chunk, ReplicaMember member) {
             chunk.putInt(member.address().nodeId())
                     .putInt(member.address().processId())
                     .putLong(member.incarnation());
@@ -100,7 +100,7 @@ final class StateChunks {
     }
 
     /** Builds a state from chunks, and passes it on when it is complete. */
-    static final class Reader implements Snapshots.Restore {
+    static final class Reader implements ChunkedSnapshots.Restore {
         private final Consumer<SharedState> target;
         private SharedState state = SharedState.EMPTY;
         private String table = "";
@@ -131,8 +131,8 @@ final class StateChunks {
             }
         }
 
-        private static Member member(Decoder source) {
-            return new Member(new GroupMember(source.getInt(), source.getInt()), source.getLong());
+        private static ReplicaMember member(Decoder source) {
+            return new ReplicaMember(new GroupMember(source.getInt(), source.getInt()), source.getLong());
         }
 
         @Override

@@ -16,7 +16,7 @@ final class Applier {
 
     private final Machine machine;
     private final Executor thread;
-    private final Host host;
+    private final ReplicaHost host;
 
     // Confined to the protocol thread.
     private List<Runnable> batch = new ArrayList<>();
@@ -26,7 +26,7 @@ final class Applier {
     private volatile boolean isAvailable;
     private volatile boolean isStopped;
 
-    Applier(Machine machine, Executor thread, Host host) {
+    Applier(Machine machine, Executor thread, ReplicaHost host) {
         this.machine = machine;
         this.thread = thread;
         this.host = host;
@@ -52,7 +52,7 @@ final class Applier {
     }
 
     /** Queues a command, and completes the operation with its outcome if this member sent it. */
-    void apply(Member sender, long stamp, byte[] command, @Nullable Operation<byte[]> operation) {
+    void apply(ReplicaMember sender, long stamp, byte[] command, @Nullable PendingOperation<byte[]> operation) {
         run(() -> {
             byte[] result;
             try {
@@ -70,11 +70,11 @@ final class Applier {
         });
     }
 
-    void membersChanged(List<Member> members, long stamp) {
+    void membersChanged(List<ReplicaMember> members, long stamp) {
         run(() -> machine.membersChanged(members, stamp));
     }
 
-    void available(Member self) {
+    void available(ReplicaMember self) {
         run(() -> {
             machine.available(self);
             isAvailable = true;
@@ -93,9 +93,9 @@ final class Applier {
     }
 
     /** Queues a snapshot. One of the two handlers then runs on the state machine's thread. */
-    void snapshot(Consumer<Snapshots.Snapshot> onSuccess, Consumer<Throwable> onFailure) {
+    void snapshot(Consumer<ChunkedSnapshots.Snapshot> onSuccess, Consumer<Throwable> onFailure) {
         run(() -> {
-            Snapshots.Snapshot snapshot;
+            ChunkedSnapshots.Snapshot snapshot;
             try {
                 snapshot = machine.snapshot();
             } catch (RuntimeException | Error e) {
@@ -107,11 +107,11 @@ final class Applier {
     }
 
     /** Returns a restore whose methods must be called on the state machine's thread. */
-    Snapshots.Restore newRestore() {
-        return new Snapshots.Restore() {
-            private Snapshots.@Nullable Restore started;
+    ChunkedSnapshots.Restore newRestore() {
+        return new ChunkedSnapshots.Restore() {
+            private ChunkedSnapshots.@Nullable Restore started;
 
-            private Snapshots.Restore started() {
+            private ChunkedSnapshots.Restore started() {
                 if (started == null) {
                     started = machine.restore();
                 }

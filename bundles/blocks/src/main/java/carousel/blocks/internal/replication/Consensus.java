@@ -1,9 +1,9 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.GroupMember;
-import carousel.blocks.internal.replication.Message.Ack;
 import carousel.blocks.internal.replication.Payload.Command;
 import carousel.blocks.internal.replication.Payload.Members;
+import carousel.blocks.internal.replication.RaftMessage.Ack;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +21,7 @@ final class Consensus {
 
         /** Returns the operation that waits for this member's committed command, or null. */
         @Nullable
-        Operation<byte[]> ownCommandCommitted(long number);
+        PendingOperation<byte[]> ownCommandCommitted(long number);
 
         /** Reports a change of the ledger's members, before the state machine learns of it. */
         void sessionsChanged();
@@ -29,13 +29,13 @@ final class Consensus {
 
     final ReplicaSettings settings;
     final Environment environment;
-    final Host host;
-    final Limits limits;
-    final Log log = new Log();
-    final Peers peers = new Peers();
-    final Outbox outbox;
+    final ReplicaHost host;
+    final MemoryLimits limits;
+    final RaftLog log = new RaftLog();
+    final RaftPeers peers = new RaftPeers();
+    final RaftOutbox outbox;
     final Applier applier;
-    final Disk disk;
+    final StoreWriter disk;
     final RequestCache requests;
 
     /** Distinguishes this replica from all earlier and later ones, with or without a disk. */
@@ -51,7 +51,7 @@ final class Consensus {
     private long identity;
     private long term;
     private Lineage lineage = Lineage.NONE;
-    private Ledger ledger = new Ledger(LogPosition.NONE);
+    private RaftLedger ledger = new RaftLedger(LogPosition.NONE);
 
     /** The log equals that of the current term's leader up to this index. */
     private long matchedIndex;
@@ -69,22 +69,22 @@ final class Consensus {
 
     private boolean needsReview;
 
-    Consensus(ReplicaSettings settings, Machine machine, Environment environment, Host host, Listener listener) {
+    Consensus(ReplicaSettings settings, Machine machine, Environment environment, ReplicaHost host, Listener listener) {
         this.settings = settings;
         this.environment = environment;
         this.host = host;
         this.listener = listener;
-        limits = new Limits(environment.heapBytes());
-        outbox = new Outbox(host::multicast);
+        limits = new MemoryLimits(environment.heapBytes());
+        outbox = new RaftOutbox(host::multicast);
         applier = new Applier(machine, environment.newSerialExecutor("machine-" + settings.group()), host);
-        disk = new Disk(settings, environment, host, log, limits);
+        disk = new StoreWriter(settings, environment, host, log, limits);
         requests = new RequestCache(limits.queueBytes());
         process = environment.uniqueNumber();
     }
 
     /** Continues from the stored state, or takes a new identity if there is none (Z-1). */
-    void start(Disk.Loaded loaded) {
-        Disk.Metadata metadata = loaded.metadata();
+    void start(StoreWriter.Loaded loaded) {
+        StoreWriter.Metadata metadata = loaded.metadata();
         if (metadata == null) {
             identity = environment.uniqueNumber();
             writeMetadata(() -> {});
@@ -113,7 +113,7 @@ final class Consensus {
         return lineage;
     }
 
-    Ledger ledger() {
+    RaftLedger ledger() {
         return ledger;
     }
 
@@ -125,7 +125,7 @@ final class Consensus {
         return matchedIndex;
     }
 
-    Configuration configuration() {
+    VoterConfiguration configuration() {
         return log.configuration();
     }
 
@@ -133,7 +133,7 @@ final class Consensus {
         return log.configurationIndex() <= commitIndex();
     }
 
-    boolean isSeatedIn(Configuration configuration) {
+    boolean isSeatedIn(VoterConfiguration configuration) {
         return configuration.isSeated(address.nodeId(), identity);
     }
 
@@ -175,7 +175,7 @@ final class Consensus {
         return wasRequested;
     }
 
-    void send(Message message) {
+    void send(RaftMessage message) {
         outbox.send(new Envelope(lineage, term, message));
     }
 
@@ -187,7 +187,7 @@ final class Consensus {
     }
 
     private void writeMetadata(Runnable then) {
-        disk.writeMetadata(new Disk.Metadata(identity, term, lineage), () -> {
+        disk.writeMetadata(new StoreWriter.Metadata(identity, term, lineage), () -> {
             then.run();
             requestReview(); // A member does not campaign while it waits for this write.
         });
@@ -209,8 +209,8 @@ final class Consensus {
         if (log.lastIndex() > 0) {
             disk.clear();
         }
-        ledger = new Ledger(LogPosition.NONE);
-        log.reset(LogPosition.NONE, Configuration.NONE);
+        ledger = new RaftLedger(LogPosition.NONE);
+        log.reset(LogPosition.NONE, VoterConfiguration.NONE);
         lineage = newLineage;
         enterTerm(Math.max(term, leaderTerm), () -> {});
     }
@@ -219,8 +219,8 @@ final class Consensus {
     void found(Lineage newLineage) {
         if (log.lastIndex() == 0 && !inherited.equals(LogPosition.NONE)) {
             // Index 1 stands for the inherited state. No log has that entry, so the others request a snapshot.
-            ledger = new Ledger(new LogPosition(0, 1));
-            log.reset(ledger.position(), Configuration.NONE);
+            ledger = new RaftLedger(new LogPosition(0, 1));
+            log.reset(ledger.position(), VoterConfiguration.NONE);
             isMachineStale = false;
         }
         lineage = newLineage;
@@ -229,10 +229,10 @@ final class Consensus {
     }
 
     /** Appends an entry that the current term's leader has at the same index. */
-    void append(Entry entry) {
+    void append(RaftEntry entry) {
         log.append(entry);
         matchedIndex = log.lastIndex();
-        if (entry.payload() instanceof Configuration) {
+        if (entry.payload() instanceof VoterConfiguration) {
             requestReview();
         }
     }
@@ -249,7 +249,7 @@ final class Consensus {
     }
 
     /** Replaces the log and the state with a snapshot whose chunks have all been passed to the draft and the restore. */
-    void install(Ledger snapshot, Disk.Draft draft, Snapshots.Restore restore) {
+    void install(RaftLedger snapshot, StoreWriter.Draft draft, ChunkedSnapshots.Restore restore) {
         ledger = snapshot;
         log.reset(snapshot.position(), snapshot.configuration());
         matchedIndex = snapshot.index();
@@ -285,7 +285,7 @@ final class Consensus {
         }
         if (durableIndex > acknowledgedIndex
                 && isSeatedIn(configuration())
-                && outbox.undelivered(Message.Type.ACK) < 2) {
+                && outbox.undelivered(RaftMessage.Type.ACK) < 2) {
             acknowledgedIndex = durableIndex;
             send(new Ack(identity, durableIndex));
         }
@@ -293,7 +293,7 @@ final class Consensus {
 
     /** Commits the entries that a majority has acknowledged (Z-6). Returns whether there were any. */
     boolean commitAcknowledged() {
-        Configuration configuration = configuration();
+        VoterConfiguration configuration = configuration();
         if (matchedIndex <= commitIndex() || configuration.seats().size() < configuration.majority()) {
             return false;
         }
@@ -317,7 +317,7 @@ final class Consensus {
             if (ledger.index() == 0) {
                 clearStaleMachine();
             }
-            Entry entry = log.get(ledger.index() + 1);
+            RaftEntry entry = log.get(ledger.index() + 1);
             ledger.advance(entry.term());
             if (entry.payload() instanceof Command command) {
                 commit(command);
@@ -326,7 +326,7 @@ final class Consensus {
             requestReview();
             boolean haveMembersChanged = entry.payload() instanceof Members members
                     ? ledger.setMembers(members)
-                    : ledger.setConfiguration((Configuration) entry.payload());
+                    : ledger.setConfiguration((VoterConfiguration) entry.payload());
             inherited = LogPosition.NONE;
             if (haveMembersChanged) {
                 listener.sessionsChanged();
@@ -343,9 +343,9 @@ final class Consensus {
     }
 
     private void commit(Command command) {
-        Member sender = ledger.admit(command.id());
+        ReplicaMember sender = ledger.admit(command.id());
         if (sender != null) {
-            Operation<byte[]> operation = command.id().process() == process
+            PendingOperation<byte[]> operation = command.id().process() == process
                     ? listener.ownCommandCommitted(command.id().number())
                     : null;
             applier.apply(sender, ledger.stamp(), command.bytes(), operation);

@@ -1,13 +1,13 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.GroupMember;
-import carousel.blocks.internal.replication.Message.Chunk;
-import carousel.blocks.internal.replication.Message.Continue;
-import carousel.blocks.internal.replication.Message.Pull;
-import carousel.blocks.internal.replication.Message.Read;
-import carousel.blocks.internal.replication.Message.ReadReply;
-import carousel.blocks.internal.replication.Message.Report;
-import carousel.blocks.internal.replication.Peers.Peer;
+import carousel.blocks.internal.replication.RaftMessage.Chunk;
+import carousel.blocks.internal.replication.RaftMessage.Continue;
+import carousel.blocks.internal.replication.RaftMessage.Pull;
+import carousel.blocks.internal.replication.RaftMessage.Read;
+import carousel.blocks.internal.replication.RaftMessage.ReadReply;
+import carousel.blocks.internal.replication.RaftMessage.Report;
+import carousel.blocks.internal.replication.RaftPeers.Peer;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
 import java.nio.ByteBuffer;
@@ -34,25 +34,25 @@ final class Engine implements Consensus.Listener {
     private final Environment environment;
     private final Consensus consensus;
     private final Roles roles;
-    private final Commands commands;
+    private final CommandSender commands;
     private final ReadBarriers barriers;
     private final VoterChanges voterChanges;
-    private final StatusPublisher publisher;
+    private final ReplicaStatusPublisher publisher;
     private final Runnable onClosed;
 
     /** The protocol of release 0.2.0. It ends when this member first belongs to a lineage. */
     private @Nullable Release02Protocol earlierProtocol;
 
-    private final Operations operations = new Operations();
-    private final List<Operation<Void>> awaitingContinuation = new ArrayList<>();
+    private final PendingOperations operations = new PendingOperations();
+    private final List<PendingOperation<Void>> awaitingContinuation = new ArrayList<>();
 
     /** This member while it is available, and otherwise null. */
-    private @Nullable Member self;
+    private @Nullable ReplicaMember self;
 
     /** Identifies the read barrier that makes this member available, or is null if there is none. */
     private @Nullable Object activation;
 
-    private Diagnosis diagnosis = Diagnosis.STARTING;
+    private ReplicaDiagnosis diagnosis = ReplicaDiagnosis.STARTING;
     private boolean hasJoined;
     private boolean wasOverloaded;
     private boolean isTickScheduled;
@@ -69,17 +69,17 @@ final class Engine implements Consensus.Listener {
             Machine machine,
             @Nullable WholeState wholeState,
             Environment environment,
-            Host host,
+            ReplicaHost host,
             Runnable onClosed) {
         this.settings = settings;
         this.environment = environment;
         this.onClosed = onClosed;
         consensus = new Consensus(settings, machine, environment, host, this);
         roles = new Roles(consensus);
-        commands = new Commands(consensus);
+        commands = new CommandSender(consensus);
         barriers = new ReadBarriers(consensus);
         voterChanges = new VoterChanges(consensus);
-        publisher = new StatusPublisher(consensus);
+        publisher = new ReplicaStatusPublisher(consensus);
         earlierProtocol = wholeState == null ? null : new Release02Protocol(consensus, commands, wholeState);
     }
 
@@ -104,7 +104,7 @@ final class Engine implements Consensus.Listener {
 
     // ---- Operations of the application
 
-    private boolean accept(Operation<?> operation) {
+    private boolean accept(PendingOperation<?> operation) {
         if (diagnosis.rejectsOperations()) {
             operation.giveUp(diagnosis.state(), diagnosis.reason());
             return false;
@@ -113,25 +113,25 @@ final class Engine implements Consensus.Listener {
         return true;
     }
 
-    void submit(byte[] command, Operation<byte[]> operation) {
+    void submit(byte[] command, PendingOperation<byte[]> operation) {
         if (accept(operation)) {
-            commands.add(new Commands.Pending(command, operation));
+            commands.add(new CommandSender.Pending(command, operation));
         }
     }
 
-    void readBarrier(Operation<Void> operation) {
+    void readBarrier(PendingOperation<Void> operation) {
         if (accept(operation)) {
             barriers.add(operation::isDone, () -> consensus.applier.run(() -> operation.complete(null)));
         }
     }
 
-    void changeVoters(int node, boolean isAddition, Operation<Void> operation) {
+    void changeVoters(int node, boolean isAddition, PendingOperation<Void> operation) {
         if (accept(operation)) {
             barriers.add(operation::isDone, () -> voterChanges.add(node, isAddition, operation));
         }
     }
 
-    void awaitReady(Operation<Void> operation) {
+    void awaitReady(PendingOperation<Void> operation) {
         operations.awaitAvailability(operation);
         if (hasStopped()) {
             operations.failAll(diagnosis);
@@ -139,7 +139,7 @@ final class Engine implements Consensus.Listener {
         consensus.requestReview();
     }
 
-    void continueAfterLoss(Operation<Void> operation) {
+    void continueAfterLoss(PendingOperation<Void> operation) {
         Voters voters = consensus.configuration().isNone()
                 ? settings.voters()
                 : consensus.configuration().voters();
@@ -163,7 +163,7 @@ final class Engine implements Consensus.Listener {
     }
 
     private void requestContinuation() {
-        awaitingContinuation.removeIf(Operation::isDone);
+        awaitingContinuation.removeIf(PendingOperation::isDone);
         if (!awaitingContinuation.isEmpty() && diagnosis.rejectsOperations()) {
             consensus.send(new Continue());
         }
@@ -216,7 +216,7 @@ final class Engine implements Consensus.Listener {
             }
             return;
         }
-        Message message = envelope.message();
+        RaftMessage message = envelope.message();
         if (from.equals(consensus.address)) {
             consensus.outbox.delivered(message.type());
         }
@@ -260,21 +260,21 @@ final class Engine implements Consensus.Listener {
     }
 
     @Override
-    public @Nullable Operation<byte[]> ownCommandCommitted(long number) {
+    public @Nullable PendingOperation<byte[]> ownCommandCommitted(long number) {
         return commands.committed(number);
     }
 
     @Override
     public void sessionsChanged() {
         commands.sessionsChanged();
-        Ledger.Session session = session();
+        RaftLedger.Session session = session();
         if (self != null && (session == null || !session.member.equals(self))) {
             deactivate();
         }
     }
 
-    private Ledger.@Nullable Session session() {
-        Ledger.Session session = consensus.ledger().session(consensus.process);
+    private RaftLedger.@Nullable Session session() {
+        RaftLedger.Session session = consensus.ledger().session(consensus.process);
         return session != null && session.member.address().equals(consensus.address) ? session : null;
     }
 
@@ -294,7 +294,7 @@ final class Engine implements Consensus.Listener {
             if (hasStopped()) {
                 return;
             }
-            Ledger.Session session = session();
+            RaftLedger.Session session = session();
             if (self != null && session != null && roles.hasLeader()) {
                 commands.flush(session, roles.isLeader());
             } else if (earlierProtocol != null) {
@@ -334,7 +334,7 @@ final class Engine implements Consensus.Listener {
     private void reviewLineage() {
         Peer leader = roles.lineages.leaderToJoin();
         if (leader != null) {
-            Configuration configuration = leader.report().configuration();
+            VoterConfiguration configuration = leader.report().configuration();
             if (!consensus.hasState() && configuration.conflictsWith(settings.voters())) {
                 stop(
                         State.REJECTED,
@@ -360,7 +360,7 @@ final class Engine implements Consensus.Listener {
     }
 
     private void reviewAvailability(boolean mustYield) {
-        Ledger.Session session = session();
+        RaftLedger.Session session = session();
         if (session == null || mustYield || !consensus.hasMajority() || roles.isReceivingSnapshot()) {
             deactivate();
         } else if (self == null && activation == null && roles.hasLeader() && !awaitsSeat()) {
@@ -379,7 +379,7 @@ final class Engine implements Consensus.Listener {
 
     private void activate() {
         activation = null;
-        Ledger.Session session = session();
+        RaftLedger.Session session = session();
         if (session != null && consensus.hasMajority() && !awaitsSeat()) {
             self = session.member;
             consensus.applier.available(session.member);
@@ -397,23 +397,23 @@ final class Engine implements Consensus.Listener {
         }
     }
 
-    private Diagnosis diagnose(@Nullable String conflict) {
+    private ReplicaDiagnosis diagnose(@Nullable String conflict) {
         if (self != null) {
-            return Diagnosis.AVAILABLE;
+            return ReplicaDiagnosis.AVAILABLE;
         }
         if (!hasJoined || consensus.identity() == 0) {
-            return Diagnosis.STARTING;
+            return ReplicaDiagnosis.STARTING;
         }
         if (conflict != null) {
-            return new Diagnosis(State.CONFLICT, conflict);
+            return new ReplicaDiagnosis(State.CONFLICT, conflict);
         }
-        Diagnosis earlier = earlierProtocol == null ? null : earlierProtocol.diagnosis();
+        ReplicaDiagnosis earlier = earlierProtocol == null ? null : earlierProtocol.diagnosis();
         if (earlier != null) {
             return earlier;
         }
         return roles.hasLeader()
-                ? Diagnosis.CATCHING_UP
-                : Diagnosis.withoutLeader(consensus, roles.candidacy, ticksSinceMembershipChange < REPORT_TICKS);
+                ? ReplicaDiagnosis.CATCHING_UP
+                : ReplicaDiagnosis.withoutLeader(consensus, roles.candidacy, ticksSinceMembershipChange < REPORT_TICKS);
     }
 
     private @Nullable String describeSilentMembers() {
@@ -428,7 +428,7 @@ final class Engine implements Consensus.Listener {
                         + " them. Otherwise check whether another application uses the same group name.";
     }
 
-    private void setDiagnosis(Diagnosis next, @Nullable String conflict) {
+    private void setDiagnosis(ReplicaDiagnosis next, @Nullable String conflict) {
         boolean wasRejecting = diagnosis.rejectsOperations();
         diagnosis = next;
         publisher.publish(next, conflict, self, roles.leaderNode());
@@ -499,7 +499,7 @@ final class Engine implements Consensus.Listener {
         if (hasStopped()) {
             return;
         }
-        diagnosis = new Diagnosis(state, reason);
+        diagnosis = new ReplicaDiagnosis(state, reason);
         self = null;
         consensus.applier.stop();
         publisher.publish(diagnosis, null, null, 0);

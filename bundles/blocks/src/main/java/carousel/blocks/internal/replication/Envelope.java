@@ -8,13 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A message with its sender's lineage and term. */
-record Envelope(Lineage lineage, long term, Message message) {
+record Envelope(Lineage lineage, long term, RaftMessage message) {
     /** The first byte. Members of release 0.2.0 use 0 to 4, and ignore other messages. */
     private static final int MAGIC = 'R';
 
     private static final int VERSION = 1;
     private static final int FIXED_BYTES = 96;
-    private static final List<Message.Type> TYPES = List.of(Message.Type.values());
+    private static final List<RaftMessage.Type> TYPES = List.of(RaftMessage.Type.values());
 
     ByteBuffer encode() {
         Encoder out = new Encoder(FIXED_BYTES + message.expectedBytes());
@@ -24,7 +24,7 @@ record Envelope(Lineage lineage, long term, Message message) {
     }
 
     /** Returns the type of an encoded message, or null if it does not belong to this version of the protocol. */
-    static Message.@Nullable Type type(ByteBuffer bytes) {
+    static RaftMessage.@Nullable Type type(ByteBuffer bytes) {
         int at = bytes.position();
         if (bytes.remaining() < 3 || bytes.get(at) != MAGIC || bytes.get(at + 1) != VERSION) {
             return null;
@@ -35,13 +35,13 @@ record Envelope(Lineage lineage, long term, Message message) {
 
     /** Decodes a message. Returns null if it is malformed, because any client can join the group and send to it. */
     static @Nullable Envelope decode(ByteBuffer bytes) {
-        Message.Type type = type(bytes);
+        RaftMessage.Type type = type(bytes);
         if (type == null) {
             return null;
         }
         Decoder in = new Decoder(bytes.slice(bytes.position() + 3, bytes.remaining() - 3));
         try {
-            return new Envelope(Lineage.read(in), in.getLong(), Message.read(type, in));
+            return new Envelope(Lineage.read(in), in.getLong(), RaftMessage.read(type, in));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             return null;
         }

@@ -32,11 +32,11 @@ public final class GroupReplica implements Replica {
     /** The number of tasks after which the protocol sends its output even if more tasks are queued. */
     private static final int MAX_BATCH = 512;
 
-    private static final Diagnosis CLOSED = new Diagnosis(State.CLOSED, "This member has left its group.");
+    private static final ReplicaDiagnosis CLOSED = new ReplicaDiagnosis(State.CLOSED, "This member has left its group.");
 
     private final ReplicaSettings settings;
     private final Environment environment;
-    private final Limits limits;
+    private final MemoryLimits limits;
     private final Executor thread;
     private final Engine engine;
     private final CpgSession session;
@@ -90,7 +90,7 @@ public final class GroupReplica implements Replica {
             Environment environment) {
         this.settings = settings;
         this.environment = environment;
-        limits = new Limits(environment.heapBytes());
+        limits = new MemoryLimits(environment.heapBytes());
         thread = environment.newSerialExecutor("replication-" + settings.group());
         engine = new Engine(settings, machine, wholeState, environment, new Connection(), () -> closed.complete(null));
         tasks.add(engine::start);
@@ -137,7 +137,7 @@ public final class GroupReplica implements Replica {
         return start(0, engine::continueAfterLoss);
     }
 
-    private <T> CompletableFuture<T> start(int sizeBytes, Consumer<Operation<T>> action) {
+    private <T> CompletableFuture<T> start(int sizeBytes, Consumer<PendingOperation<T>> action) {
         if (isClosing) {
             return rejection(Kind.NOT_APPLIED, status().reason());
         }
@@ -157,7 +157,7 @@ public final class GroupReplica implements Replica {
                                             + " bytes, which is 1/8 of the heap.")
                             + " Wait for some to complete.");
         }
-        Operation<T> operation = new Operation<>(
+        PendingOperation<T> operation = new PendingOperation<>(
                 settings.executor(),
                 environment.monotonicMillis() + settings.timeout().toMillis(),
                 release);
@@ -177,7 +177,7 @@ public final class GroupReplica implements Replica {
         if (engine.isReady()) {
             return CompletableFuture.completedFuture(null);
         }
-        Operation<Void> operation = new Operation<>(settings.executor(), Long.MAX_VALUE, () -> {});
+        PendingOperation<Void> operation = new PendingOperation<>(settings.executor(), Long.MAX_VALUE, () -> {});
         enqueue(() -> engine.awaitReady(operation));
         return operation.future;
     }
@@ -211,7 +211,7 @@ public final class GroupReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> closed() {
-        Operation<Void> operation = new Operation<>(settings.executor(), Long.MAX_VALUE, () -> {});
+        PendingOperation<Void> operation = new PendingOperation<>(settings.executor(), Long.MAX_VALUE, () -> {});
         Futures.ignore(closed.thenRun(() -> operation.complete(null)));
         return operation.future;
     }
@@ -263,7 +263,7 @@ public final class GroupReplica implements Replica {
         engine.stop(State.FAILED, "This member has left its group, because its " + part + " failed: " + detail, cause);
     }
 
-    private final class Connection implements Host {
+    private final class Connection implements ReplicaHost {
         @Override
         public void post(Runnable task) {
             GroupReplica.this.post(task);
@@ -311,8 +311,8 @@ public final class GroupReplica implements Replica {
 
         /** Returns whether the protocol can obtain the content of a message again. */
         private boolean isReplaceable(ByteBuffer message) {
-            Message.Type type = Envelope.type(message);
-            return type != null && type != Message.Type.REPORT;
+            RaftMessage.Type type = Envelope.type(message);
+            return type != null && type != RaftMessage.Type.REPORT;
         }
 
         @Override

@@ -1,15 +1,15 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.replication.Peers.Peer;
+import carousel.blocks.internal.replication.RaftPeers.Peer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which lineage this member belongs to, and detects members of an unrelated one (Z-12). */
 final class Lineages {
     private final Consensus consensus;
-    private final Candidacy candidacy;
+    private final Eligibility candidacy;
 
-    Lineages(Consensus consensus, Candidacy candidacy) {
+    Lineages(Consensus consensus, Eligibility candidacy) {
         this.consensus = consensus;
         this.candidacy = candidacy;
     }

@@ -8,7 +8,7 @@ import java.util.List;
  * called one at a time on a thread that does nothing else, and with no lock held. A call that blocks delays only this
  * member. A call that throws makes this member leave the group, except as described for {@link #apply}.
  */
-public interface Machine extends Snapshots {
+public interface Machine extends ChunkedSnapshots {
     /**
      * Applies a committed command. A runtime exception must occur on all members alike; it fails the sender's future.
      *
@@ -17,7 +17,7 @@ public interface Machine extends Snapshots {
      * @param command read-only; the machine may keep it
      * @return the result for the sender
      */
-    byte[] apply(Member sender, long stamp, ByteBuffer command);
+    byte[] apply(ReplicaMember sender, long stamp, ByteBuffer command);
 
     /**
      * Reports the members after some have joined or departed. This is a replicated event. A departed incarnation never
@@ -25,7 +25,7 @@ public interface Machine extends Snapshots {
      *
      * @param members in ascending order of their addresses
      */
-    void membersChanged(List<Member> members, long stamp);
+    void membersChanged(List<ReplicaMember> members, long stamp);
 
     /**
      * Reports that this member is up to date and part of a majority. This event is local. A change of the leader does
@@ -33,7 +33,7 @@ public interface Machine extends Snapshots {
      *
      * @param self the same as in the previous call if the group has not removed this member in the meantime
      */
-    void available(Member self);
+    void available(ReplicaMember self);
 
     /** Reports the end of availability, also when the replica closes or fails. This event is local. */
     void unavailable();

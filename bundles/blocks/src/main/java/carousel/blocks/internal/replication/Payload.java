@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** The content of a log entry: one byte for the type, then the fields. */
-sealed interface Payload permits Payload.Command, Payload.CommandReference, Payload.Members, Configuration {
+sealed interface Payload permits Payload.Command, Payload.CommandReference, Payload.Members, VoterConfiguration {
     /** An estimate of the heap that an entry occupies in addition to the bytes of its command. */
     int OVERHEAD_BYTES = 128;
 
@@ -93,7 +93,7 @@ sealed interface Payload permits Payload.Command, Payload.CommandReference, Payl
             case 0 -> Command.readFields(in);
             case 1 -> CommandReference.readFields(in);
             case 2 -> Members.readFields(in);
-            case 3 -> Configuration.readFields(in);
+            case 3 -> VoterConfiguration.readFields(in);
             default -> throw new IllegalArgumentException("A log entry has the unknown type " + type + ".");
         };
     }

@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.replication.Message.Read;
-import carousel.blocks.internal.replication.Message.ReadReply;
+import carousel.blocks.internal.replication.RaftMessage.Read;
+import carousel.blocks.internal.replication.RaftMessage.ReadReply;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -84,7 +84,7 @@ final class ReadBarriers {
         boolean isLeader = roles.isLeader();
         if (!unanswered.isEmpty() && (isLeader || roles.isSeatedByLeader())) {
             // Followers can learn of a commit before the leader does, so its commit index would be too low.
-            Configuration configuration = isLeader ? consensus.configuration() : Configuration.NONE;
+            VoterConfiguration configuration = isLeader ? consensus.configuration() : VoterConfiguration.NONE;
             for (Read read : unanswered) {
                 consensus.send(new ReadReply(read, consensus.identity(), consensus.log.lastIndex(), configuration));
             }

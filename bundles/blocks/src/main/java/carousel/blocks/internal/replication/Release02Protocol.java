@@ -50,17 +50,17 @@ final class Release02Protocol {
     }
 
     private final Consensus consensus;
-    private final Commands commands;
+    private final CommandSender commands;
     private final WholeState wholeState;
     private final Deque<Delivered> unconfirmed = new ArrayDeque<>();
 
     /** The highest stamp that each node has confirmed. */
     private final Map<Integer, Long> receipts = new HashMap<>();
 
-    private final TreeMap<Long, Commands.Pending> sent = new TreeMap<>();
+    private final TreeMap<Long, CommandSender.Pending> sent = new TreeMap<>();
 
     /** The results of commands that were applied during a change of the group, and may yet be undone. */
-    private final Map<Long, Operation<byte[]>> tentative = new HashMap<>();
+    private final Map<Long, PendingOperation<byte[]>> tentative = new HashMap<>();
 
     /** The number of each author's last applied command. It is part of the replicated state. */
     private Map<Author, Long> applied = new HashMap<>();
@@ -79,7 +79,7 @@ final class Release02Protocol {
     private long lastNumber;
     private long lastCompleted;
 
-    Release02Protocol(Consensus consensus, Commands commands, WholeState wholeState) {
+    Release02Protocol(Consensus consensus, CommandSender commands, WholeState wholeState) {
         this.consensus = consensus;
         this.commands = commands;
         this.wholeState = wholeState;
@@ -88,16 +88,16 @@ final class Release02Protocol {
 
     /** Returns the member's state, or null if the group has no member of release 0.2.0. */
     @Nullable
-    Diagnosis diagnosis() {
+    ReplicaDiagnosis diagnosis() {
         if (!isMixed) {
             return null;
         }
         if (isAvailable) {
-            return new Diagnosis(State.AVAILABLE, "The member is available, with the protocol of release 0.2.0.");
+            return new ReplicaDiagnosis(State.AVAILABLE, "The member is available, with the protocol of release 0.2.0.");
         }
         return hasMajority()
-                ? Diagnosis.CATCHING_UP
-                : new Diagnosis(
+                ? ReplicaDiagnosis.CATCHING_UP
+                : new ReplicaDiagnosis(
                         State.NO_MAJORITY,
                         "The group has no majority: it has members on " + nodes() + " nodes and needs " + majority()
                                 + ".");
@@ -237,10 +237,10 @@ final class Release02Protocol {
     /** Completes the commands that the agreed state includes. */
     private void settle(long ownApplied) {
         lastCompleted = ownApplied;
-        Map<Long, Commands.Pending> included = sent.headMap(ownApplied, true);
+        Map<Long, CommandSender.Pending> included = sent.headMap(ownApplied, true);
         included.forEach((number, pending) -> {
-            Operation<byte[]> operation = pending.operation();
-            Operation<byte[]> local = tentative.get(number);
+            PendingOperation<byte[]> operation = pending.operation();
+            PendingOperation<byte[]> local = tentative.get(number);
             operation.outcome = Kind.RESULT_LOST;
             if (local == null) {
                 operation.giveUp(State.JOINING, "The other members continued while this member was cut off.");
@@ -269,8 +269,8 @@ final class Release02Protocol {
         lastCompleted = 0;
     }
 
-    private static Member member(GroupMember address) {
-        return new Member(address, 0);
+    private static ReplicaMember member(GroupMember address) {
+        return new ReplicaMember(address, 0);
     }
 
     private void setAvailable(boolean now) {
@@ -288,7 +288,7 @@ final class Release02Protocol {
     /** Sends waiting commands. A command that has timed out stays in flight, because its number cannot be skipped. */
     void flush() {
         while (isAgreed && sent.size() < MAX_IN_FLIGHT) {
-            Commands.Pending next = commands.takeWaiting();
+            CommandSender.Pending next = commands.takeWaiting();
             if (next == null) {
                 return;
             }
@@ -297,7 +297,7 @@ final class Release02Protocol {
         }
     }
 
-    private void send(long number, Commands.Pending pending) {
+    private void send(long number, CommandSender.Pending pending) {
         send(new Release02Message.Command(authorNumber, number, ByteBuffer.wrap(pending.bytes())));
     }
 
@@ -345,17 +345,17 @@ final class Release02Protocol {
         }
     }
 
-    private @Nullable Operation<byte[]> operationOf(Delivered command) {
+    private @Nullable PendingOperation<byte[]> operationOf(Delivered command) {
         if (!command.author().equals(new Author(consensus.address, authorNumber))) {
             return null;
         }
         if (!isAgreed) {
-            Operation<byte[]> local = new Operation<>(Runnable::run, Long.MAX_VALUE, () -> {});
+            PendingOperation<byte[]> local = new PendingOperation<>(Runnable::run, Long.MAX_VALUE, () -> {});
             tentative.put(command.number(), local);
             return local;
         }
         lastCompleted = command.number();
-        Commands.Pending pending = sent.remove(command.number());
+        CommandSender.Pending pending = sent.remove(command.number());
         if (pending == null) {
             return null;
         }

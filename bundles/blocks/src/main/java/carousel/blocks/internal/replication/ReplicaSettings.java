@@ -1,6 +1,6 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.storage.Store;
+import carousel.blocks.internal.storage.ReplicaStore;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record ReplicaSettings(
         String group,
         Voters voters,
-        @Nullable Store store,
+        @Nullable ReplicaStore store,
         Executor executor,
         Duration timeout,
         Consumer<ReplicaStatus> statusListener) {
@@ -31,7 +31,7 @@ public record ReplicaSettings(
         return new ReplicaSettings(group, voters, null, executor, DEFAULT_TIMEOUT, status -> {});
     }
 
-    public ReplicaSettings withStore(@Nullable Store newStore) {
+    public ReplicaSettings withStore(@Nullable ReplicaStore newStore) {
         return new ReplicaSettings(group, voters, newStore, executor, timeout, statusListener);
     }
 

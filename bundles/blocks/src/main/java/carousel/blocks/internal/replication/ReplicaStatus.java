@@ -18,7 +18,7 @@ public record ReplicaStatus(
         State state,
         String reason,
         @Nullable String conflict,
-        @Nullable Member self,
+        @Nullable ReplicaMember self,
         List<Integer> voters,
         List<Integer> presentVoters,
         int leader,

@@ -1,19 +1,19 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.GroupMember;
-import carousel.blocks.internal.replication.Message.Ack;
-import carousel.blocks.internal.replication.Message.Append;
-import carousel.blocks.internal.replication.Message.ChangeVoters;
-import carousel.blocks.internal.replication.Message.Chunk;
-import carousel.blocks.internal.replication.Message.Continue;
-import carousel.blocks.internal.replication.Message.Fetch;
-import carousel.blocks.internal.replication.Message.Pull;
-import carousel.blocks.internal.replication.Message.Report;
-import carousel.blocks.internal.replication.Message.Requests;
-import carousel.blocks.internal.replication.Message.TooOld;
-import carousel.blocks.internal.replication.Message.Vote;
-import carousel.blocks.internal.replication.Message.VoteRequest;
-import carousel.blocks.internal.replication.Peers.Peer;
+import carousel.blocks.internal.replication.RaftMessage.Ack;
+import carousel.blocks.internal.replication.RaftMessage.Append;
+import carousel.blocks.internal.replication.RaftMessage.ChangeVoters;
+import carousel.blocks.internal.replication.RaftMessage.Chunk;
+import carousel.blocks.internal.replication.RaftMessage.Continue;
+import carousel.blocks.internal.replication.RaftMessage.Fetch;
+import carousel.blocks.internal.replication.RaftMessage.Pull;
+import carousel.blocks.internal.replication.RaftMessage.Report;
+import carousel.blocks.internal.replication.RaftMessage.Requests;
+import carousel.blocks.internal.replication.RaftMessage.TooOld;
+import carousel.blocks.internal.replication.RaftMessage.Vote;
+import carousel.blocks.internal.replication.RaftMessage.VoteRequest;
+import carousel.blocks.internal.replication.RaftPeers.Peer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,17 +23,17 @@ import org.slf4j.LoggerFactory;
 final class Roles {
     private static final Logger LOG = LoggerFactory.getLogger(Roles.class);
 
-    final Candidacy candidacy;
+    final Eligibility candidacy;
     final Lineages lineages;
 
     private final Consensus consensus;
-    private final Election election;
-    private final Follower follower;
+    private final RaftElection election;
+    private final RaftFollower follower;
     private final SnapshotSender sender;
     private final SnapshotReceiver receiver;
 
     /** This member's role as the leader, or null. */
-    private @Nullable Leader leader;
+    private @Nullable RaftLeader leader;
 
     /** The other member that leads the current term, or null. */
     private @Nullable Peer followed;
@@ -42,10 +42,10 @@ final class Roles {
 
     Roles(Consensus consensus) {
         this.consensus = consensus;
-        candidacy = new Candidacy(consensus);
+        candidacy = new Eligibility(consensus);
         lineages = new Lineages(consensus, candidacy);
-        election = new Election(consensus, candidacy);
-        follower = new Follower(consensus);
+        election = new RaftElection(consensus, candidacy);
+        follower = new RaftFollower(consensus);
         sender = new SnapshotSender(consensus);
         receiver = new SnapshotReceiver(consensus);
     }
@@ -119,11 +119,11 @@ final class Roles {
 
     /** Handles the messages of an election, which can cross lineages. Returns false for any other message. */
     boolean handleElection(Envelope envelope) {
-        Message message = envelope.message();
+        RaftMessage message = envelope.message();
         if (message instanceof VoteRequest request) {
             election.voteRequested(envelope.lineage(), request);
         } else if (message instanceof Vote vote) {
-            Candidacy.Plan won = election.voted(vote);
+            Eligibility.Plan won = election.voted(vote);
             if (won != null) {
                 lead(won.first());
             }
@@ -137,7 +137,7 @@ final class Roles {
         return true;
     }
 
-    private void lead(@Nullable Configuration first) {
+    private void lead(@Nullable VoterConfiguration first) {
         receiver.cancel();
         if (first != null && !first.lineage().equals(consensus.lineage())) {
             if (consensus.lineage().isNone()) {
@@ -149,12 +149,12 @@ final class Roles {
             }
             consensus.found(first.lineage());
         }
-        leader = new Leader(consensus, first);
+        leader = new RaftLeader(consensus, first);
         consensus.requestReview();
     }
 
     /** Handles a message of this member's lineage. A snapshot stays valid when the term changes. */
-    void handleTransfer(GroupMember from, Message message) {
+    void handleTransfer(GroupMember from, RaftMessage message) {
         if (message instanceof Chunk chunk) {
             receiver.received(chunk);
         } else if (message instanceof Pull pull) {
@@ -166,7 +166,7 @@ final class Roles {
     }
 
     /** Handles a message of this member's lineage and term. */
-    void handle(GroupMember from, Message message) {
+    void handle(GroupMember from, RaftMessage message) {
         if (message instanceof Ack ack) {
             consensus.acknowledged(ack);
         } else if (message instanceof Requests requests) {

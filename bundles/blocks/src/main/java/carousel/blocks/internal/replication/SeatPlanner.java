@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.replication.Message.ChangeVoters;
-import carousel.blocks.internal.replication.Peers.Peer;
+import carousel.blocks.internal.replication.RaftMessage.ChangeVoters;
+import carousel.blocks.internal.replication.RaftPeers.Peer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ final class SeatPlanner {
     }
 
     /** Returns whether the configuration has a seat for a member that the member does not hold yet. */
-    static boolean offersSeat(Consensus consensus, Configuration configuration, int node, Voters configured) {
+    static boolean offersSeat(Consensus consensus, VoterConfiguration configuration, int node, Voters configured) {
         List<Integer> present = consensus.peers.presentSeats(configuration, consensus.lineage());
         if (present.contains(node)) {
             return false;
@@ -49,8 +49,8 @@ final class SeatPlanner {
 
     /** Returns the configuration to append next, or null if the current one is right. */
     @Nullable
-    Configuration next() {
-        Configuration current = consensus.configuration();
+    VoterConfiguration next() {
+        VoterConfiguration current = consensus.configuration();
         List<Peer> caughtUp = consensus.peers.matching(peer -> peer.lineage().equals(consensus.lineage())
                 && peer.term() == consensus.term()
                 && peer.report().isCaughtUp());
@@ -63,7 +63,7 @@ final class SeatPlanner {
         }
         requests.keySet().removeIf(change -> change.version() != current.version());
         for (ChangeVoters change : requests.keySet()) {
-            Configuration changed = apply(current, change, caughtUp);
+            VoterConfiguration changed = apply(current, change, caughtUp);
             if (changed != null && consensus.peers.hasMajority(changed, consensus.lineage())) {
                 return current.isChanging() ? changed : current.withChanging(true);
             }
@@ -72,7 +72,7 @@ final class SeatPlanner {
     }
 
     /** Returns the next step toward seating a member. Replacing a holder in one step would allow two majorities. */
-    private Configuration seat(Configuration current, Peer peer) {
+    private VoterConfiguration seat(VoterConfiguration current, Peer peer) {
         if (current.seats().containsKey(peer.node())) {
             return current.withVacantSeat(peer.node()).withChanging(true);
         }
@@ -84,7 +84,7 @@ final class SeatPlanner {
         return current.isChanging() ? current.withSeat(peer.node(), peer.identity()) : current.withChanging(true);
     }
 
-    private static @Nullable Configuration apply(Configuration current, ChangeVoters change, List<Peer> caughtUp) {
+    private static @Nullable VoterConfiguration apply(VoterConfiguration current, ChangeVoters change, List<Peer> caughtUp) {
         List<Integer> nodes = current.voters().nodes();
         if (nodes.isEmpty() || nodes.contains(change.node()) == change.isAddition()) {
             return null;

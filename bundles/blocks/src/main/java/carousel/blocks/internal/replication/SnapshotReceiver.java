@@ -1,8 +1,8 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.replication.Message.Chunk;
-import carousel.blocks.internal.replication.Message.Pull;
-import carousel.blocks.internal.replication.Peers.Peer;
+import carousel.blocks.internal.replication.RaftMessage.Chunk;
+import carousel.blocks.internal.replication.RaftMessage.Pull;
+import carousel.blocks.internal.replication.RaftPeers.Peer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -20,11 +20,11 @@ final class SnapshotReceiver {
         final long id;
         final Peer donor;
         final long minIndex;
-        final Snapshots.Restore restore;
-        final Disk.Draft draft;
+        final ChunkedSnapshots.Restore restore;
+        final StoreWriter.Draft draft;
 
         @Nullable
-        Ledger ledger;
+        RaftLedger ledger;
 
         int nextNumber;
         long receivedBytes;
@@ -98,7 +98,7 @@ final class SnapshotReceiver {
         long bytes = running.receivedBytes + chunk.sizeBytes();
         running.receivedBytes = bytes;
         if (chunk.number() == 0) {
-            running.ledger = Ledger.decode(chunk.bytes());
+            running.ledger = RaftLedger.decode(chunk.bytes());
         } else {
             consensus.applier.run(() -> running.restore.addChunk(chunk.bytes()));
         }
@@ -106,7 +106,7 @@ final class SnapshotReceiver {
         consensus.disk.write(running.draft, chunk.bytes(), () -> running.storedBytes = bytes);
     }
 
-    private void finish(Transfer finished, Ledger ledger) {
+    private void finish(Transfer finished, RaftLedger ledger) {
         attempts = 0;
         timeoutTicks = MIN_TIMEOUT_TICKS;
         if (ledger.index() <= consensus.commitIndex() || consensus.log.contains(ledger.position())) {
@@ -128,7 +128,7 @@ final class SnapshotReceiver {
             return;
         }
         long creditBytes = running.consumedBytes() + 2 * consensus.limits.windowBytes();
-        if (creditBytes > running.creditBytes && consensus.outbox.undelivered(Message.Type.PULL) == 0) {
+        if (creditBytes > running.creditBytes && consensus.outbox.undelivered(RaftMessage.Type.PULL) == 0) {
             boolean isStart = running.creditBytes == 0;
             running.creditBytes = creditBytes;
             consensus.send(

@@ -1,8 +1,8 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.GroupMember;
-import carousel.blocks.internal.replication.Message.Chunk;
-import carousel.blocks.internal.replication.Message.Pull;
+import carousel.blocks.internal.replication.RaftMessage.Chunk;
+import carousel.blocks.internal.replication.RaftMessage.Pull;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -21,7 +21,7 @@ final class SnapshotSender {
 
     private static final class Transfer {
         final long id;
-        Snapshots.@Nullable Snapshot snapshot;
+        ChunkedSnapshots.@Nullable Snapshot snapshot;
         long creditBytes;
         long sentBytes;
         int nextNumber;
@@ -79,7 +79,7 @@ final class SnapshotSender {
     }
 
     private void readNext(Transfer transfer) {
-        Snapshots.Snapshot snapshot = transfer.snapshot;
+        ChunkedSnapshots.Snapshot snapshot = transfer.snapshot;
         if (snapshot == null || transfer.isReading || transfer.sentBytes >= transfer.creditBytes) {
             return;
         }

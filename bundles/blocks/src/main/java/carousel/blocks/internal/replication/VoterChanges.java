@@ -1,6 +1,6 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.replication.Message.ChangeVoters;
+import carousel.blocks.internal.replication.RaftMessage.ChangeVoters;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
 import java.util.ArrayList;
@@ -12,12 +12,12 @@ final class VoterChanges {
     private static final class Change {
         final int node;
         final boolean isAddition;
-        final Operation<Void> operation;
+        final PendingOperation<Void> operation;
 
         /** The version of the configuration in the last request, or -1 if the request must be sent again. */
         int sentVersion = -1;
 
-        Change(int node, boolean isAddition, Operation<Void> operation) {
+        Change(int node, boolean isAddition, PendingOperation<Void> operation) {
             this.node = node;
             this.isAddition = isAddition;
             this.operation = operation;
@@ -32,8 +32,8 @@ final class VoterChanges {
     }
 
     /** Adds a request. A read barrier must precede it, so that it is checked against a current configuration. */
-    void add(int node, boolean isAddition, Operation<Void> operation) {
-        Configuration current = consensus.ledger().configuration();
+    void add(int node, boolean isAddition, PendingOperation<Void> operation) {
+        VoterConfiguration current = consensus.ledger().configuration();
         String objection = objection(current, node, isAddition);
         if (objection != null) {
             operation.fail(new ReplicationException(Kind.INVALID, State.AVAILABLE, objection));
@@ -43,7 +43,7 @@ final class VoterChanges {
         consensus.requestReview();
     }
 
-    private @Nullable String objection(Configuration current, int node, boolean isAddition) {
+    private @Nullable String objection(VoterConfiguration current, int node, boolean isAddition) {
         List<Integer> nodes = current.voters().nodes();
         if (nodes.isEmpty()) {
             return "The group was founded with " + current.voters() + " instead of node ids, so its voters are fixed.";
@@ -54,7 +54,7 @@ final class VoterChanges {
         if (nodes.size() == 1) {
             return "Node " + node + " is the last voter and cannot be removed.";
         }
-        Configuration next = current.withoutVoter(node);
+        VoterConfiguration next = current.withoutVoter(node);
         return consensus.peers.hasMajority(next, consensus.lineage())
                 ? null
                 : "Without node " + node + ", too few of " + next.voters() + " would be reachable. Start them first,"
@@ -66,7 +66,7 @@ final class VoterChanges {
     }
 
     void review(boolean hasLeader) {
-        Configuration current = consensus.ledger().configuration();
+        VoterConfiguration current = consensus.ledger().configuration();
         for (Change change : changes) {
             if (current.voters().nodes().contains(change.node) == change.isAddition) {
                 change.operation.complete(null);

@@ -14,13 +14,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Store} in a directory: a {@link Manifest}, log segments and a snapshot. The format and the order of the
+ * A {@link ReplicaStore} in a directory: a {@link Manifest}, log segments and a snapshot. The format and the order of the
  * writes are specified in docs/protocol/replication-storage.md.
  *
  * <p>After the first I/O error every operation fails. A repeated fsync can succeed although the data was lost, so only
  * reopening the store establishes what the disk holds.
  */
-public final class DiskStore implements Store {
+public final class DiskStore implements ReplicaStore {
     /**
      * The sizes that tests reduce.
      *
@@ -57,7 +57,7 @@ public final class DiskStore implements Store {
      * @param owner names the node, the cluster and the group, as in {@code node 2 of cluster "prod", group "locks"}. A
      *     directory that was created with another string is rejected, so the wording must never change
      */
-    public static Store in(Path directory, String owner) {
+    public static ReplicaStore in(Path directory, String owner) {
         return new DiskStore(new LocalDirectory(directory), owner, Sizes.DEFAULT);
     }
 

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.GroupMember;
-import carousel.blocks.internal.objects.Commands.LockAction;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
-import carousel.blocks.internal.replication.Member;
-import carousel.blocks.internal.replication.Snapshots;
+import carousel.blocks.internal.objects.ObjectCommands.LockAction;
+import carousel.blocks.internal.replication.ChunkedSnapshots;
+import carousel.blocks.internal.replication.ReplicaMember;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -17,8 +17,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class ObjectMachineTest {
-    private static final Member ONE = new Member(new GroupMember(1, 7), 10);
-    private static final Member TWO = new Member(new GroupMember(2, 7), 10);
+    private static final ReplicaMember ONE = new ReplicaMember(new GroupMember(1, 7), 10);
+    private static final ReplicaMember TWO = new ReplicaMember(new GroupMember(2, 7), 10);
 
     private final ObjectMachine machine = new ObjectMachine(new Unobserved());
     private long stamp = 100;
@@ -34,35 +34,35 @@ class ObjectMachineTest {
         public void replaced() {}
 
         @Override
-        public void available(Member self) {}
+        public void available(ReplicaMember self) {}
 
         @Override
         public void unavailable() {}
     }
 
-    private void apply(Member sender, ByteBuffer command) {
+    private void apply(ReplicaMember sender, ByteBuffer command) {
         machine.apply(sender, ++stamp, command);
     }
 
     private void put(String table, String key, int flags, int bytes) {
-        apply(ONE, Commands.put(table, key, Long.MAX_VALUE, flags, null, new byte[bytes]));
+        apply(ONE, ObjectCommands.put(table, key, Long.MAX_VALUE, flags, null, new byte[bytes]));
     }
 
     @Test
     void snapshotHasSmallChunksAndIgnoresLaterCommands() {
         for (int i = 0; i < 1000; i++) {
-            put("table" + i % 3, "key" + i, i % 10 == 0 ? Commands.EPHEMERAL : 0, 1000);
+            put("table" + i % 3, "key" + i, i % 10 == 0 ? ObjectCommands.EPHEMERAL : 0, 1000);
         }
         for (String name : List.of("a", "b")) {
-            apply(ONE, Commands.lock(LockAction.ENQUEUE, name, stamp));
-            apply(TWO, Commands.lock(LockAction.ENQUEUE, name, stamp));
+            apply(ONE, ObjectCommands.lock(LockAction.ENQUEUE, name, stamp));
+            apply(TWO, ObjectCommands.lock(LockAction.ENQUEUE, name, stamp));
         }
         SharedState before = machine.state();
-        Snapshots.Snapshot snapshot = machine.snapshot();
+        ChunkedSnapshots.Snapshot snapshot = machine.snapshot();
         ObjectMachine copy = new ObjectMachine(new Unobserved());
-        Snapshots.Restore restore = copy.restore();
+        ChunkedSnapshots.Restore restore = copy.restore();
         for (byte[] chunk = snapshot.nextChunk(); chunk != null; chunk = snapshot.nextChunk()) {
-            assertTrue(chunk.length < Snapshots.CHUNK_BYTES + 1100, chunk.length + " bytes");
+            assertTrue(chunk.length < ChunkedSnapshots.CHUNK_BYTES + 1100, chunk.length + " bytes");
             restore.addChunk(chunk);
             put("table2", "later", 0, 1);
         }
@@ -74,7 +74,7 @@ class ObjectMachineTest {
         assertEquals(before.lock("b"), copy.state().lock("b"));
 
         // The same process id with a new incarnation is another member.
-        copy.membersChanged(List.of(new Member(ONE.address(), 2000), TWO), 2000);
+        copy.membersChanged(List.of(new ReplicaMember(ONE.address(), 2000), TWO), 2000);
         assertEquals(300, copy.state().table("table0").size());
         assertEquals(0, copy.state().ephemerals().size());
         assertEquals(

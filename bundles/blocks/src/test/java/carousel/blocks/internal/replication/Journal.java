@@ -27,8 +27,8 @@ final class Journal implements Machine {
     int restoreCount;
 
     private final Consumer<String> violations;
-    private List<Member> members = List.of();
-    private @Nullable Member self;
+    private List<ReplicaMember> members = List.of();
+    private @Nullable ReplicaMember self;
 
     Journal(Consumer<String> violations) {
         this.violations = violations;
@@ -53,7 +53,7 @@ final class Journal implements Machine {
     }
 
     @Override
-    public byte[] apply(Member sender, long stamp, ByteBuffer command) {
+    public byte[] apply(ReplicaMember sender, long stamp, ByteBuffer command) {
         if (applyFailure != null) {
             throw applyFailure;
         }
@@ -63,21 +63,21 @@ final class Journal implements Machine {
     }
 
     @Override
-    public void membersChanged(List<Member> now, long stamp) {
-        for (Member member : now) {
+    public void membersChanged(List<ReplicaMember> now, long stamp) {
+        for (ReplicaMember member : now) {
             require(members.contains(member) || member.incarnation() == stamp, "a departed incarnation never returns");
         }
         setMembers(now);
         add(stamp, 0);
     }
 
-    private void setMembers(List<Member> now) {
+    private void setMembers(List<ReplicaMember> now) {
         require(self == null || now.contains(self), "a member is unavailable before it departs");
         members = now;
     }
 
     @Override
-    public void available(Member member) {
+    public void available(ReplicaMember member) {
         require(self == null && members.contains(member), "only an admitted member becomes available");
         self = member;
     }
@@ -111,12 +111,12 @@ final class Journal implements Machine {
     public Restore restore() {
         return new Restore() {
             private final List<Event> restored = new ArrayList<>();
-            private List<Member> restoredMembers = List.of();
+            private List<ReplicaMember> restoredMembers = List.of();
 
             @Override
             public void addChunk(byte[] chunk) {
                 Decoder in = new Decoder(chunk);
-                restoredMembers = in.getList(from -> new Member(Addresses.read(from), from.getLong()));
+                restoredMembers = in.getList(from -> new ReplicaMember(Addresses.read(from), from.getLong()));
                 restored.addAll(in.getList(from -> new Event(from.getLong(), from.getLong())));
             }
 

@@ -22,8 +22,8 @@ class ReleasedBytesTest {
     private static final LogPosition POSITION = new LogPosition(3, 4);
     private static final GroupMember ADDRESS = new GroupMember(5, -6);
     private static final Members MEMBERS = new Members(new TreeMap<>(Map.of(ADDRESS, 7L)));
-    private static final Configuration CONFIGURATION =
-            new Configuration(LINEAGE, 8, Voters.of(List.of(1, 5)), new TreeMap<>(Map.of(5, 9L)), true, 10);
+    private static final VoterConfiguration CONFIGURATION =
+            new VoterConfiguration(LINEAGE, 8, Voters.of(List.of(1, 5)), new TreeMap<>(Map.of(5, 9L)), true, 10);
 
     private static final String MESSAGES = """
             52010000000000000000010000000000000002000000000000001200000000000000010000000000000002000000030000000000
@@ -95,27 +95,27 @@ class ReleasedBytesTest {
     private static Stream<ByteBuffer> messages() {
         CommandReference reference = new CommandReference(11, 12, 13, true);
         Command command = new Command(reference, new byte[] {14, 15});
-        List<Entry> entries = Stream.<Payload>of(command, reference, MEMBERS, CONFIGURATION)
-                .map(payload -> new Entry(3, payload))
+        List<RaftEntry> entries = Stream.<Payload>of(command, reference, MEMBERS, CONFIGURATION)
+                .map(payload -> new RaftEntry(3, payload))
                 .toList();
         LogPosition other = new LogPosition(16, 17);
-        return Stream.<Message>of(
-                        new Message.Report(
+        return Stream.<RaftMessage>of(
+                        new RaftMessage.Report(
                                 1, 2, Voters.anyNodes(3), CONFIGURATION, true, POSITION, 5, false, true, false, other, 6),
-                        new Message.VoteRequest(1, 2, POSITION, other, true, List.of(5L, 6L)),
-                        new Message.Vote(1, 2, 3),
-                        new Message.Requests(List.of(command)),
-                        new Message.Append(POSITION, entries, 1, 2, 0, true),
-                        new Message.Append(POSITION, List.of(), 1, 2, 5, false),
-                        new Message.Ack(1, 2),
-                        new Message.Fetch(1, 2),
-                        new Message.TooOld(1, 2),
-                        new Message.Read(1, 2),
-                        new Message.ReadReply(new Message.Read(1, 2), 3, 4, CONFIGURATION),
-                        new Message.Pull(1, 2, true, 3, 4),
-                        new Message.Chunk(1, 2, true, new byte[] {3}),
-                        new Message.ChangeVoters(1, true, 2),
-                        new Message.Continue())
+                        new RaftMessage.VoteRequest(1, 2, POSITION, other, true, List.of(5L, 6L)),
+                        new RaftMessage.Vote(1, 2, 3),
+                        new RaftMessage.Requests(List.of(command)),
+                        new RaftMessage.Append(POSITION, entries, 1, 2, 0, true),
+                        new RaftMessage.Append(POSITION, List.of(), 1, 2, 5, false),
+                        new RaftMessage.Ack(1, 2),
+                        new RaftMessage.Fetch(1, 2),
+                        new RaftMessage.TooOld(1, 2),
+                        new RaftMessage.Read(1, 2),
+                        new RaftMessage.ReadReply(new RaftMessage.Read(1, 2), 3, 4, CONFIGURATION),
+                        new RaftMessage.Pull(1, 2, true, 3, 4),
+                        new RaftMessage.Chunk(1, 2, true, new byte[] {3}),
+                        new RaftMessage.ChangeVoters(1, true, 2),
+                        new RaftMessage.Continue())
                 .map(message -> new Envelope(LINEAGE, 18, message).encode());
     }
 
@@ -132,7 +132,7 @@ class ReleasedBytesTest {
     }
 
     private static Stream<ByteBuffer> ledger() {
-        Ledger ledger = new Ledger(POSITION);
+        RaftLedger ledger = new RaftLedger(POSITION);
         ledger.setConfiguration(CONFIGURATION);
         ledger.setMembers(MEMBERS);
         ledger.setMembers(new Members(new TreeMap<>(Map.of(new GroupMember(1, 2), 11L))));
@@ -169,6 +169,6 @@ class ReleasedBytesTest {
 
     @Test
     void keepsTheLedger() {
-        check(LEDGER, ledger(), bytes -> ByteBuffer.wrap(Ledger.decode(array(bytes)).encode()));
+        check(LEDGER, ledger(), bytes -> ByteBuffer.wrap(RaftLedger.decode(array(bytes)).encode()));
     }
 }

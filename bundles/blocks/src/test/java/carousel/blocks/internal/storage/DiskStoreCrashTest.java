@@ -73,7 +73,7 @@ class DiskStoreCrashTest {
 
     /** Runs random operations and tracks the states that a crash may leave. */
     private static final class Workload {
-        final Store store;
+        final ReplicaStore store;
         final Set<StoredState> permitted;
         private final long seed;
         private final Random random;

@@ -41,7 +41,7 @@ class DiskStoreDamageTest {
 
     /** Performs the operations that produced the sample, and leaves the store open as a killed process would. */
     static void writeSample(Directory directory, String owner) throws IOException {
-        Store store = new DiskStore(directory, owner, new DiskStore.Sizes(60, 0, 50));
+        ReplicaStore store = new DiskStore(directory, owner, new DiskStore.Sizes(60, 0, 50));
         store.open();
         store.writeMetadata("term 7".getBytes(UTF_8));
         store.append(1, bytes(List.of("one", "two", "three")));
@@ -53,7 +53,7 @@ class DiskStoreDamageTest {
     }
 
     private static StoredState open(Directory directory) throws IOException {
-        try (Store store = new DiskStore(directory, OWNER, SMALL)) {
+        try (ReplicaStore store = new DiskStore(directory, OWNER, SMALL)) {
             return StoredState.open(store);
         }
     }
@@ -122,7 +122,7 @@ class DiskStoreDamageTest {
     @Test
     void repairsAnUnsyncedWriteThatIsTruncatedOrCorruptAtAnyOffset() throws IOException {
         MemoryDirectory directory = MemoryDirectory.of(sample());
-        Store store = new DiskStore(directory, OWNER, new DiskStore.Sizes(1000, 0, 50));
+        ReplicaStore store = new DiskStore(directory, OWNER, new DiskStore.Sizes(1000, 0, 50));
         store.open();
         List<String> unsynced = List.of("aaa", "bbb", "ccc");
         store.append(6, bytes(unsynced));
@@ -136,7 +136,7 @@ class DiskStoreDamageTest {
             byte[] corrupt = whole.clone();
             corrupt[offset] ^= 1;
             MemoryDirectory repaired = with(directory.files(), LAST_SEGMENT, corrupt);
-            try (Store next = new DiskStore(repaired, OWNER, new DiskStore.Sizes(1000, 0, 50))) {
+            try (ReplicaStore next = new DiskStore(repaired, OWNER, new DiskStore.Sizes(1000, 0, 50))) {
                 assertEquals(expected, StoredState.open(next));
                 next.append(expected.nextIndex(), bytes(List.of("new")));
             }
@@ -147,7 +147,7 @@ class DiskStoreDamageTest {
     @Test
     void detectsDamageToTheLastEntryAfterCloseAndPowerLoss() throws IOException {
         MemoryDirectory directory = new MemoryDirectory();
-        try (Store store = new DiskStore(directory, OWNER, SMALL)) {
+        try (ReplicaStore store = new DiskStore(directory, OWNER, SMALL)) {
             store.open();
             store.append(1, bytes(List.of("one")));
         }

@@ -56,7 +56,7 @@ class DiskStoreFullDiskTest {
         Path otherData = Files.write(volume.resolve("other"), new byte[1 << 20]);
         String entry = "x".repeat(200_000);
         AtomicInteger synced = new AtomicInteger();
-        try (Store store = DiskStore.in(directory, OWNER)) {
+        try (ReplicaStore store = DiskStore.in(directory, OWNER)) {
             store.open();
             if (!isSmall) {
                 Files.createSymbolicLink(directory.resolve("log-2"), Path.of("/dev/full"));
@@ -72,7 +72,7 @@ class DiskStoreFullDiskTest {
             assertTrue(message.startsWith("The data directory " + directory + " is full"), message);
         }
         Files.delete(otherData);
-        try (Store store = DiskStore.in(directory, OWNER)) {
+        try (ReplicaStore store = DiskStore.in(directory, OWNER)) {
             StoredState state = StoredState.open(store);
             assertTrue(synced.get() > 0 && state.entries().size() >= synced.get());
             assertTrue(state.entries().stream().allMatch(entry::equals));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskStoreTest {
     private static StoredState reopen(Path directory, String owner) throws IOException {
-        try (Store store = DiskStore.in(directory, owner)) {
+        try (ReplicaStore store = DiskStore.in(directory, owner)) {
             return StoredState.open(store);
         }
     }
@@ -35,7 +35,7 @@ class DiskStoreTest {
         Path directory = parent.resolve("data/locks");
         // The second record begins just before the end of the write buffer.
         List<String> records = List.of("a".repeat(65_520), "", "b".repeat(300_000), "c");
-        try (Store store = DiskStore.in(directory, OWNER)) {
+        try (ReplicaStore store = DiskStore.in(directory, OWNER)) {
             assertFalse(Files.exists(directory));
             assertEquals(StoredState.EMPTY, StoredState.open(store));
             store.writeMetadata("term".getBytes(UTF_8));
@@ -62,7 +62,7 @@ class DiskStoreTest {
 
     @Test
     void locksOutThisJvmAndOtherProcesses(@TempDir Path directory) throws Exception {
-        try (Store store = DiskStore.in(directory, OWNER)) {
+        try (ReplicaStore store = DiskStore.in(directory, OWNER)) {
             store.open();
             assertRejected(directory, OWNER, "is in use");
             // The rejected attempt must not have released the lock of this process.
@@ -86,7 +86,7 @@ class DiskStoreTest {
         private OtherProcess() {}
 
         public static void main(String[] arguments) throws IOException {
-            try (Store store = DiskStore.in(Path.of(arguments[0]), OWNER)) {
+            try (ReplicaStore store = DiskStore.in(Path.of(arguments[0]), OWNER)) {
                 store.open();
             }
         }
@@ -95,7 +95,7 @@ class DiskStoreTest {
     @Test
     void commitsABatchWithOneSync() throws IOException {
         MemoryDirectory directory = new MemoryDirectory();
-        try (Store store = new DiskStore(directory, OWNER, new DiskStore.Sizes(10_000, 100, 100))) {
+        try (ReplicaStore store = new DiskStore(directory, OWNER, new DiskStore.Sizes(10_000, 100, 100))) {
             store.open();
             store.append(1, bytes(List.of("first")));
             int before = directory.syncs();
@@ -111,7 +111,7 @@ class DiskStoreTest {
     @Test
     void compactionBoundsTheNumberOfFiles() throws IOException {
         MemoryDirectory directory = new MemoryDirectory();
-        try (Store store = new DiskStore(directory, OWNER, SMALL)) {
+        try (ReplicaStore store = new DiskStore(directory, OWNER, SMALL)) {
             store.open();
             for (int index = 1; index < 1000; index += 10) {
                 store.append(index, bytes(Collections.nCopies(10, "entry")));
@@ -123,10 +123,10 @@ class DiskStoreTest {
 
     @Test
     void keepsOnlyTheCommittedSnapshotOfSeveralWriters(@TempDir Path directory) throws IOException {
-        try (Store store = DiskStore.in(directory, OWNER)) {
+        try (ReplicaStore store = DiskStore.in(directory, OWNER)) {
             store.open();
-            Store.SnapshotWriter abandoned = store.writeSnapshot();
-            Store.SnapshotWriter slow = store.writeSnapshot();
+            ReplicaStore.SnapshotWriter abandoned = store.writeSnapshot();
+            ReplicaStore.SnapshotWriter slow = store.writeSnapshot();
             slow.write("slow".getBytes(UTF_8));
             StoredState.commitSnapshot(store, 5, List.of("fast"));
             abandoned.close();
@@ -140,7 +140,7 @@ class DiskStoreTest {
 
     @Test
     void rejectsGapsAndChangesBeforeTheSnapshot() throws IOException {
-        try (Store store = new DiskStore(new MemoryDirectory(), OWNER, SMALL)) {
+        try (ReplicaStore store = new DiskStore(new MemoryDirectory(), OWNER, SMALL)) {
             store.open();
             StoredState.commitSnapshot(store, 5, List.of());
             assertThrows(IllegalArgumentException.class, () -> store.append(7, bytes(List.of("gap"))));

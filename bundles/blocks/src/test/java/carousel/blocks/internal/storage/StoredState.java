@@ -21,11 +21,11 @@ record StoredState(@Nullable String metadata, long snapshotIndex, List<String> c
     }
 
     /** Opens the store and reads everything. */
-    static StoredState open(Store store) throws IOException {
-        Store.Contents contents = store.open();
+    static StoredState open(ReplicaStore store) throws IOException {
+        ReplicaStore.Contents contents = store.open();
         List<String> chunks = new ArrayList<>();
         if (contents.snapshotIndex() > 0) {
-            try (Store.SnapshotReader reader = store.readSnapshot()) {
+            try (ReplicaStore.SnapshotReader reader = store.readSnapshot()) {
                 for (byte[] chunk = reader.read(); chunk != null; chunk = reader.read()) {
                     chunks.add(new String(chunk, UTF_8));
                 }
@@ -41,8 +41,8 @@ record StoredState(@Nullable String metadata, long snapshotIndex, List<String> c
                         .toList());
     }
 
-    static void commitSnapshot(Store store, long index, List<String> chunks) throws IOException {
-        try (Store.SnapshotWriter writer = store.writeSnapshot()) {
+    static void commitSnapshot(ReplicaStore store, long index, List<String> chunks) throws IOException {
+        try (ReplicaStore.SnapshotWriter writer = store.writeSnapshot()) {
             for (byte[] chunk : bytes(chunks)) {
                 writer.write(chunk);
             }

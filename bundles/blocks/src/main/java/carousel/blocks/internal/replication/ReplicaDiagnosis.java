@@ -1,19 +1,19 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.replication.Message.Report;
-import carousel.blocks.internal.replication.Peers.Peer;
+import carousel.blocks.internal.replication.RaftMessage.Report;
+import carousel.blocks.internal.replication.RaftPeers.Peer;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
 /** The state of a member, and the explanation for the application and the operator. */
-record Diagnosis(State state, String reason) {
-    static final Diagnosis AVAILABLE = new Diagnosis(State.AVAILABLE, "The member is available.");
-    static final Diagnosis STARTING = new Diagnosis(State.JOINING, "The member is starting.");
-    static final Diagnosis CATCHING_UP = new Diagnosis(State.JOINING, "The member is catching up with the group.");
+record ReplicaDiagnosis(State state, String reason) {
+    static final ReplicaDiagnosis AVAILABLE = new ReplicaDiagnosis(State.AVAILABLE, "The member is available.");
+    static final ReplicaDiagnosis STARTING = new ReplicaDiagnosis(State.JOINING, "The member is starting.");
+    static final ReplicaDiagnosis CATCHING_UP = new ReplicaDiagnosis(State.JOINING, "The member is catching up with the group.");
 
-    private static final Diagnosis ELECTING = new Diagnosis(State.JOINING, "The group is electing a leader.");
+    private static final ReplicaDiagnosis ELECTING = new ReplicaDiagnosis(State.JOINING, "The group is electing a leader.");
     private static final String REMEDY =
             " Call continueAfterLoss() to continue with the newest remaining state, or restart all members without"
                     + " their data to begin with an empty state.";
@@ -28,8 +28,8 @@ record Diagnosis(State state, String reason) {
      *
      * @param awaitsReports whether members have joined so recently that their reports may be on their way
      */
-    static Diagnosis withoutLeader(Consensus consensus, Candidacy candidacy, boolean awaitsReports) {
-        Peers peers = consensus.peers;
+    static ReplicaDiagnosis withoutLeader(Consensus consensus, Eligibility candidacy, boolean awaitsReports) {
+        RaftPeers peers = consensus.peers;
         Report newest = peers
                 .matching(peer -> !peer.lineage().isUnrelatedTo(consensus.lineage())
                         && !peer.report().configuration().isNone())
@@ -40,7 +40,7 @@ record Diagnosis(State state, String reason) {
         boolean isOwnNewest = !consensus.configuration().isNone()
                 && (newest == null || !newest.last().isAfter(consensus.log.last()));
         Report newer = isOwnNewest ? null : newest;
-        Configuration latest = newer == null ? consensus.configuration() : newer.configuration();
+        VoterConfiguration latest = newer == null ? consensus.configuration() : newer.configuration();
         Voters voters = latest.isNone() ? consensus.settings.voters() : latest.voters();
         if (awaitsReports
                 && !peers.haveAllReported()
@@ -57,22 +57,22 @@ record Diagnosis(State state, String reason) {
         }
         List<Integer> replaced = peers.replacedSeats(latest, latest.lineage());
         if (latest.seats().size() - replaced.size() < latest.majority()) {
-            return new Diagnosis(
+            return new ReplicaDiagnosis(
                     State.STATE_LOST,
                     "The members on the nodes " + replaced + " have lost their state, so acknowledged changes may be"
                             + " missing. The group has " + voters + "." + REMEDY);
         }
-        return new Diagnosis(
+        return new ReplicaDiagnosis(
                 State.NO_MAJORITY,
                 "The group has no majority: it has " + voters + " and needs " + latest.majority()
                         + " of them, but only the nodes " + present + " are reachable and have the state."
                         + (replaced.isEmpty() ? "" : " The nodes " + replaced + " have restarted without it."));
     }
 
-    private static Diagnosis notFounded(Consensus consensus, Candidacy candidacy) {
+    private static ReplicaDiagnosis notFounded(Consensus consensus, Eligibility candidacy) {
         Voters configured = consensus.settings.voters();
         if (configured.count() == 0) {
-            return new Diagnosis(
+            return new ReplicaDiagnosis(
                     State.NO_MAJORITY, "This member does not vote, and no voter with the state is reachable.");
         }
         Set<Integer> agreeing = candidacy.foundingSeats().keySet();
@@ -85,17 +85,17 @@ record Diagnosis(State state, String reason) {
                     .map(peer -> "Node " + peer.node() + " is configured with "
                             + peer.report().configured() + ".")
                     .toList();
-            return new Diagnosis(
+            return new ReplicaDiagnosis(
                     State.NO_MAJORITY,
                     "The group has no majority: it is configured with " + configured + " and needs "
                             + configured.majority() + " of them, but only the nodes " + agreeing + " have joined."
                             + (others.isEmpty() ? "" : " " + String.join(" ", others)));
         }
         if (!consensus.peers.haveAllReported()) {
-            return new Diagnosis(State.JOINING, "The group cannot start until all of its members have responded.");
+            return new ReplicaDiagnosis(State.JOINING, "The group cannot start until all of its members have responded.");
         }
         return candidacy.hasSeenState() && !candidacy.areAllVotersPresent()
-                ? new Diagnosis(
+                ? new ReplicaDiagnosis(
                         State.STATE_LOST,
                         "The members that had the state are no longer reachable. Start all voters." + REMEDY)
                 : ELECTING;

@@ -1,14 +1,14 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.replication.Message.Vote;
-import carousel.blocks.internal.replication.Message.VoteRequest;
-import carousel.blocks.internal.replication.Peers.Peer;
+import carousel.blocks.internal.replication.RaftMessage.Vote;
+import carousel.blocks.internal.replication.RaftMessage.VoteRequest;
+import carousel.blocks.internal.replication.RaftPeers.Peer;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Votes (Z-3), and runs this member's campaigns. Membership changes start them, so a failover waits for no timer. */
-final class Election {
+final class RaftElection {
     /** How long a member leaves the election to another candidate, or waits for missing reports. */
     private static final int WAIT_TICKS = Engine.TICKS_PER_SECOND;
 
@@ -17,10 +17,10 @@ final class Election {
     /** How long the application's acceptance of a loss stays in effect. */
     private static final int LOSS_ACCEPTED_TICKS = 2 * Engine.TICKS_PER_SECOND;
 
-    private record Campaign(long term, Candidacy.Plan plan, Set<Long> votes) {}
+    private record Campaign(long term, Eligibility.Plan plan, Set<Long> votes) {}
 
     private final Consensus consensus;
-    private final Candidacy candidacy;
+    private final Eligibility candidacy;
     private @Nullable Campaign campaign;
     private long lastCampaignTerm;
 
@@ -33,7 +33,7 @@ final class Election {
     private int leaderlessTicks;
     private int lossAcceptedTicks;
 
-    Election(Consensus consensus, Candidacy candidacy) {
+    RaftElection(Consensus consensus, Eligibility candidacy) {
         this.consensus = consensus;
         this.candidacy = candidacy;
     }
@@ -85,7 +85,7 @@ final class Election {
         if (quietTicks > 0 || consensus.isOverloaded() || consensus.disk.isWritingMetadata()) {
             return;
         }
-        Candidacy.Plan plan = plan();
+        Eligibility.Plan plan = plan();
         if (plan == null || (leaderlessTicks < WAIT_TICKS && shouldWait(plan))) {
             return;
         }
@@ -97,17 +97,17 @@ final class Election {
         campaign = new Campaign(term + 1, plan, new HashSet<>());
         lastCampaignTerm = term + 1;
         quietTicks = timeoutTicks;
-        Configuration first = plan.first();
+        VoterConfiguration first = plan.first();
         boolean isAfterLoss = first != null && first.lineage().supersedes(consensus.lineage());
         consensus.send(new VoteRequest(
                 consensus.process, term + 1, consensus.log.last(), consensus.inherited, isAfterLoss, plan.voters()));
     }
 
-    private Candidacy.@Nullable Plan plan() {
+    private Eligibility.@Nullable Plan plan() {
         if (consensus.lineage().isNone()) {
             return candidacy.founding(isLossAccepted());
         }
-        Candidacy.Plan plan = candidacy.election();
+        Eligibility.Plan plan = candidacy.election();
         if (plan == null) {
             plan = candidacy.takeover();
         }
@@ -117,7 +117,7 @@ final class Election {
     }
 
     /** Returns whether a missing report may come from a leader, or another voter has a better log. */
-    private boolean shouldWait(Candidacy.Plan plan) {
+    private boolean shouldWait(Eligibility.Plan plan) {
         return !consensus.peers.haveReported(consensus.configuration().seats()::containsKey)
                 || !consensus
                         .peers
@@ -161,13 +161,13 @@ final class Election {
     }
 
     /** Counts a vote. Returns the plan if this member has now won the election, and otherwise null. */
-    Candidacy.@Nullable Plan voted(Vote vote) {
+    Eligibility.@Nullable Plan voted(Vote vote) {
         Campaign running = campaign;
         if (running == null || vote.candidate() != consensus.process || vote.term() != running.term()) {
             return null;
         }
         running.votes().add(vote.identity());
-        Candidacy.Plan plan = running.plan();
+        Eligibility.Plan plan = running.plan();
         // The candidate's own vote proves that its term is durable, so it never leads this term again.
         if (consensus.term() != running.term()
                 || !running.votes().contains(consensus.identity())

@@ -4,12 +4,12 @@ import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
 
 /** An entry of the log, with the term of the leader that created it. */
-record Entry(long term, Payload payload) {
+record RaftEntry(long term, Payload payload) {
     void write(Encoder out) {
         payload.write(out.putLong(term));
     }
 
-    static Entry read(Decoder in) {
-        return new Entry(in.getLong(), Payload.read(in));
+    static RaftEntry read(Decoder in) {
+        return new RaftEntry(in.getLong(), Payload.read(in));
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * {@link SnapshotWriter#write} and {@link SnapshotWriter#sync}, which may run concurrently with other calls. After any
  * {@link IOException} the member leaves its group, reports the exception's message and only closes the store.
  */
-public interface Store extends Closeable {
+public interface ReplicaStore extends Closeable {
     /**
      * What a store held when it was opened.
      *

@@ -8,18 +8,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes a member's status readable from any thread, and logs its changes. */
-final class StatusPublisher {
+final class ReplicaStatusPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
     private final Consensus consensus;
     private final String group;
     private volatile ReplicaStatus published = new ReplicaStatus(
-            State.JOINING, Diagnosis.STARTING.reason(), null, null, List.of(), List.of(), 0, 0, 0, 0, 0, 0);
+            State.JOINING, ReplicaDiagnosis.STARTING.reason(), null, null, List.of(), List.of(), 0, 0, 0, 0, 0, 0);
     private volatile long commitIndex;
     private volatile long logBytes;
     private boolean hasBeenAvailable;
 
-    StatusPublisher(Consensus consensus) {
+    ReplicaStatusPublisher(Consensus consensus) {
         this.consensus = consensus;
         group = consensus.settings.group();
     }
@@ -50,8 +50,8 @@ final class StatusPublisher {
         logBytes = consensus.log.bytesAfter(0);
     }
 
-    void publish(Diagnosis diagnosis, @Nullable String conflict, @Nullable Member self, int leader) {
-        Configuration configuration = consensus.configuration();
+    void publish(ReplicaDiagnosis diagnosis, @Nullable String conflict, @Nullable ReplicaMember self, int leader) {
+        VoterConfiguration configuration = consensus.configuration();
         List<Integer> voters = configuration.isNone()
                 ? consensus.settings.voters().nodes()
                 : configuration.voters().nodes();

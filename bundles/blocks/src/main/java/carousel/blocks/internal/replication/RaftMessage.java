@@ -6,7 +6,7 @@ import carousel.text.wire.Encoder;
 import java.util.List;
 
 /** The body of a message between members. {@link Envelope} adds the header. */
-sealed interface Message {
+sealed interface RaftMessage {
     /** The types. Their order defines their numbers on the wire, so add new ones at the end. */
     enum Type {
         REPORT,
@@ -50,7 +50,7 @@ sealed interface Message {
             long process,
             long identity,
             Voters configured,
-            Configuration configuration,
+            VoterConfiguration configuration,
             boolean isConfigurationCommitted,
             LogPosition last,
             long commitIndex,
@@ -59,7 +59,7 @@ sealed interface Message {
             boolean isOverloaded,
             LogPosition inherited,
             long clockMillis)
-            implements Message {
+            implements RaftMessage {
         @Override
         public Type type() {
             return Type.REPORT;
@@ -80,7 +80,7 @@ sealed interface Message {
                     in.getLong(),
                     in.getLong(),
                     Voters.read(in),
-                    Configuration.readFields(in),
+                    VoterConfiguration.readFields(in),
                     in.getBoolean(),
                     LogPosition.read(in),
                     in.getLong(),
@@ -99,7 +99,7 @@ sealed interface Message {
      */
     record VoteRequest(
             long process, long term, LogPosition last, LogPosition inherited, boolean isAfterLoss, List<Long> voters)
-            implements Message {
+            implements RaftMessage {
         @Override
         public Type type() {
             return Type.VOTE_REQUEST;
@@ -124,7 +124,7 @@ sealed interface Message {
     }
 
     /** Grants the vote of an identity to a candidate's process. */
-    record Vote(long candidate, long term, long identity) implements Message {
+    record Vote(long candidate, long term, long identity) implements RaftMessage {
         @Override
         public Type type() {
             return Type.VOTE;
@@ -137,7 +137,7 @@ sealed interface Message {
     }
 
     /** Carries the sender's commands to all members, so that the leader only has to name them. */
-    record Requests(List<Command> commands) implements Message {
+    record Requests(List<Command> commands) implements RaftMessage {
         @Override
         public Type type() {
             return Type.REQUESTS;
@@ -165,8 +165,8 @@ sealed interface Message {
      * @param isLast whether this message completes that answer
      */
     record Append(
-            LogPosition previous, List<Entry> entries, long commitIndex, long lastIndex, long recipient, boolean isLast)
-            implements Message {
+            LogPosition previous, List<RaftEntry> entries, long commitIndex, long lastIndex, long recipient, boolean isLast)
+            implements RaftMessage {
         @Override
         public Type type() {
             return recipient == 0 ? Type.APPEND : Type.CATCH_UP;
@@ -175,7 +175,7 @@ sealed interface Message {
         @Override
         public int expectedBytes() {
             int bytes = 0;
-            for (Entry entry : entries) {
+            for (RaftEntry entry : entries) {
                 bytes += 40 + (entry.payload() instanceof Command command ? command.bytes().length : 0);
             }
             return bytes;
@@ -184,7 +184,7 @@ sealed interface Message {
         @Override
         public void write(Encoder out) {
             previous.write(out);
-            out.putList(entries, Entry::write)
+            out.putList(entries, RaftEntry::write)
                     .putLong(commitIndex)
                     .putLong(lastIndex)
                     .putLong(recipient)
@@ -194,7 +194,7 @@ sealed interface Message {
         static Append read(Decoder in) {
             return new Append(
                     LogPosition.read(in),
-                    in.getList(Entry::read),
+                    in.getList(RaftEntry::read),
                     in.getLong(),
                     in.getLong(),
                     in.getLong(),
@@ -203,7 +203,7 @@ sealed interface Message {
     }
 
     /** States that the sender's durable log equals the leader's up to an index (Z-5). */
-    record Ack(long identity, long index) implements Message {
+    record Ack(long identity, long index) implements RaftMessage {
         @Override
         public Type type() {
             return Type.ACK;
@@ -216,7 +216,7 @@ sealed interface Message {
     }
 
     /** Requests the entries after an index from the leader. */
-    record Fetch(long process, long afterIndex) implements Message {
+    record Fetch(long process, long afterIndex) implements RaftMessage {
         @Override
         public Type type() {
             return Type.FETCH;
@@ -229,7 +229,7 @@ sealed interface Message {
     }
 
     /** Answers a {@link Fetch} for discarded entries. The recipient needs a snapshot of at least the given index. */
-    record TooOld(long recipient, long minIndex) implements Message {
+    record TooOld(long recipient, long minIndex) implements RaftMessage {
         @Override
         public Type type() {
             return Type.TOO_OLD;
@@ -242,7 +242,7 @@ sealed interface Message {
     }
 
     /** Requests the voters' terms and the leader's last index for a read barrier (Z-14). */
-    record Read(long process, long number) implements Message {
+    record Read(long process, long number) implements RaftMessage {
         @Override
         public Type type() {
             return Type.READ;
@@ -257,9 +257,9 @@ sealed interface Message {
     /**
      * Answers a {@link Read}.
      *
-     * @param configuration the leader's latest configuration; other senders pass {@link Configuration#NONE}
+     * @param configuration the leader's latest configuration; other senders pass {@link VoterConfiguration#NONE}
      */
-    record ReadReply(Read read, long identity, long lastIndex, Configuration configuration) implements Message {
+    record ReadReply(Read read, long identity, long lastIndex, VoterConfiguration configuration) implements RaftMessage {
         @Override
         public Type type() {
             return Type.READ_REPLY;
@@ -279,7 +279,7 @@ sealed interface Message {
      * @param isStart whether this is the first message of the transfer
      * @param creditBytes the donor may send chunks until it has sent this many bytes in total
      */
-    record Pull(long transfer, long donor, boolean isStart, long minIndex, long creditBytes) implements Message {
+    record Pull(long transfer, long donor, boolean isStart, long minIndex, long creditBytes) implements RaftMessage {
         @Override
         public Type type() {
             return Type.PULL;
@@ -295,9 +295,9 @@ sealed interface Message {
         }
     }
 
-    /** A part of a snapshot. Number 0 holds the {@link Ledger}, and the last chunk is empty. */
+    /** A part of a snapshot. Number 0 holds the {@link RaftLedger}, and the last chunk is empty. */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    record Chunk(long transfer, int number, boolean isLast, byte[] bytes) implements Message {
+    record Chunk(long transfer, int number, boolean isLast, byte[] bytes) implements RaftMessage {
         /** Returns the credit that this chunk uses. */
         int sizeBytes() {
             return Payload.OVERHEAD_BYTES + bytes.length;
@@ -320,7 +320,7 @@ sealed interface Message {
     }
 
     /** Requests that the leader add or remove a voter, provided that the configuration still has this version. */
-    record ChangeVoters(int node, boolean isAddition, int version) implements Message {
+    record ChangeVoters(int node, boolean isAddition, int version) implements RaftMessage {
         @Override
         public Type type() {
             return Type.CHANGE_VOTERS;
@@ -333,7 +333,7 @@ sealed interface Message {
     }
 
     /** Announces that the application accepts the loss of acknowledged commands (Z-11). */
-    record Continue() implements Message {
+    record Continue() implements RaftMessage {
         @Override
         public Type type() {
             return Type.CONTINUE;
@@ -343,7 +343,7 @@ sealed interface Message {
         public void write(Encoder out) {}
     }
 
-    static Message read(Type type, Decoder in) {
+    static RaftMessage read(Type type, Decoder in) {
         return switch (type) {
             case REPORT -> Report.read(in);
             case VOTE_REQUEST -> VoteRequest.read(in);
@@ -356,7 +356,7 @@ sealed interface Message {
             case READ -> new Read(in.getLong(), in.getLong());
             case READ_REPLY ->
                 new ReadReply(
-                        new Read(in.getLong(), in.getLong()), in.getLong(), in.getLong(), Configuration.readFields(in));
+                        new Read(in.getLong(), in.getLong()), in.getLong(), in.getLong(), VoterConfiguration.readFields(in));
             case PULL -> new Pull(in.getLong(), in.getLong(), in.getBoolean(), in.getLong(), in.getLong());
             case CHUNK -> new Chunk(in.getLong(), in.getInt(), in.getBoolean(), in.getBytes());
             case CHANGE_VOTERS -> new ChangeVoters(in.getInt(), in.getBoolean(), in.getInt());

@@ -11,10 +11,10 @@ import java.util.UUID;
  * @param owner identifies one acquisition, so that a task that overran its lease cannot change its successor's
  * @param untilMillis the time at which the lock becomes free, in milliseconds since the epoch
  */
-record Lease(UUID owner, long untilMillis) {
+record JobLease(UUID owner, long untilMillis) {
     private static final int BYTES = 3 * Long.BYTES;
 
-    static final Codec<Lease> CODEC = Codec.of(Lease::encode, Lease::decode);
+    static final Codec<JobLease> CODEC = Codec.of(JobLease::encode, JobLease::decode);
 
     boolean isExpiredAt(Instant now) {
         return untilMillis <= now.toEpochMilli();
@@ -28,12 +28,12 @@ record Lease(UUID owner, long untilMillis) {
                 .array();
     }
 
-    private static Lease decode(byte[] bytes) {
+    private static JobLease decode(byte[] bytes) {
         if (bytes.length != BYTES) {
             throw new IllegalArgumentException("An entry of ShedLock's map has " + bytes.length + " bytes, expected "
                     + BYTES + ". Do not store other values in this map.");
         }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        return new Lease(new UUID(buffer.getLong(), buffer.getLong()), buffer.getLong());
+        return new JobLease(new UUID(buffer.getLong(), buffer.getLong()), buffer.getLong());
     }
 }

@@ -1,8 +1,8 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.replication.Message.Requests;
 import carousel.blocks.internal.replication.Payload.Command;
 import carousel.blocks.internal.replication.Payload.CommandReference;
+import carousel.blocks.internal.replication.RaftMessage.Requests;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
 import java.util.ArrayDeque;
@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Numbers this member's commands and sends them until they are committed (Z-13). */
-final class Commands {
+final class CommandSender {
     private static final int MAX_UNDELIVERED_REQUESTS = 2;
     private static final int RESEND_TICKS = Engine.TICKS_PER_SECOND;
 
     /** A command of the application. */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    record Pending(byte[] bytes, Operation<byte[]> operation) {
+    record Pending(byte[] bytes, PendingOperation<byte[]> operation) {
         int sizeBytes() {
             return Payload.OVERHEAD_BYTES + bytes.length;
         }
@@ -38,7 +38,7 @@ final class Commands {
     /** Identifies the session record in which the group tracks the sent commands. */
     private long firstIncarnation;
 
-    Commands(Consensus consensus) {
+    CommandSender(Consensus consensus) {
         this.consensus = consensus;
     }
 
@@ -65,9 +65,9 @@ final class Commands {
     }
 
     /** Sends commands as far as the window allows. Call this only while the member is available and has a leader. */
-    void flush(Ledger.Session session, boolean isLeader) {
+    void flush(RaftLedger.Session session, boolean isLeader) {
         if ((waiting.isEmpty() && !isResendDue)
-                || (!isLeader && consensus.outbox.undelivered(Message.Type.REQUESTS) >= MAX_UNDELIVERED_REQUESTS)) {
+                || (!isLeader && consensus.outbox.undelivered(RaftMessage.Type.REQUESTS) >= MAX_UNDELIVERED_REQUESTS)) {
             return;
         }
         firstIncarnation = session.firstIncarnation;
@@ -97,7 +97,7 @@ final class Commands {
 
     /** Returns the operation of a command that has been committed, or null if it was given up. */
     @Nullable
-    Operation<byte[]> committed(long number) {
+    PendingOperation<byte[]> committed(long number) {
         stalledTicks = 0;
         Pending pending = remove(number);
         if (pending == null) {
@@ -117,7 +117,7 @@ final class Commands {
 
     /** Settles the commands whose entries this member has skipped by loading a snapshot. */
     void sessionsChanged() {
-        Ledger.Session session = consensus.ledger().latestSession(consensus.process);
+        RaftLedger.Session session = consensus.ledger().latestSession(consensus.process);
         if (session == null) {
             return;
         }

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A call of the application that has not completed yet. Any thread may complete it; the first one wins. */
-final class Operation<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(Operation.class);
+final class PendingOperation<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(PendingOperation.class);
 
     final CompletableFuture<T> future = new CompletableFuture<>();
     final long deadlineMillis;
@@ -23,7 +23,7 @@ final class Operation<T> {
     private final Runnable onDone;
     private final AtomicBoolean isDone = new AtomicBoolean();
 
-    Operation(Executor executor, long deadlineMillis, Runnable onDone) {
+    PendingOperation(Executor executor, long deadlineMillis, Runnable onDone) {
         this.executor = executor;
         this.deadlineMillis = deadlineMillis;
         this.onDone = onDone;

@@ -8,21 +8,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The recent entries of the log, in memory. The entries up to the base are covered by the state machine. */
-final class Log {
+final class RaftLog {
     /** An entry, and the total size of all entries up to and including it. */
-    private record Slot(Entry entry, long endBytes) {}
+    private record Slot(RaftEntry entry, long endBytes) {}
 
     /** The entries from {@link #head} on. Discarded slots before it are null until the list is compacted. */
     private final List<@Nullable Slot> slots = new ArrayList<>();
 
-    private final TreeMap<Long, Configuration> configurations = new TreeMap<>();
-    private Configuration latest = Configuration.NONE;
+    private final TreeMap<Long, VoterConfiguration> configurations = new TreeMap<>();
+    private VoterConfiguration latest = VoterConfiguration.NONE;
     private int head;
     private LogPosition base = LogPosition.NONE;
     private long baseBytes;
 
     /** Discards all entries and continues after a snapshot that has the given configuration. */
-    void reset(LogPosition newBase, Configuration configuration) {
+    void reset(LogPosition newBase, VoterConfiguration configuration) {
         slots.clear();
         head = 0;
         base = newBase;
@@ -55,7 +55,7 @@ final class Log {
                 && positionAt(position.index()).term() == position.term();
     }
 
-    Entry get(long index) {
+    RaftEntry get(long index) {
         return slot(index).entry();
     }
 
@@ -73,9 +73,9 @@ final class Log {
         return endBytes(last) - endBytes(Math.min(index, last));
     }
 
-    void append(Entry entry) {
+    void append(RaftEntry entry) {
         slots.add(new Slot(entry, endBytes(lastIndex()) + entry.payload().sizeBytes()));
-        if (entry.payload() instanceof Configuration configuration) {
+        if (entry.payload() instanceof VoterConfiguration configuration) {
             configurations.put(lastIndex(), configuration);
             latest = configuration;
         }
@@ -96,7 +96,7 @@ final class Log {
             base = new LogPosition(first.entry().term(), base.index() + 1);
             baseBytes = first.endBytes();
             slots.set(head++, null);
-            if (first.entry().payload() instanceof Configuration) {
+            if (first.entry().payload() instanceof VoterConfiguration) {
                 configurations.headMap(base.index()).clear();
             }
         }
@@ -107,7 +107,7 @@ final class Log {
     }
 
     /** Returns the latest configuration, which is in effect even if it is not committed (Z-2). */
-    Configuration configuration() {
+    VoterConfiguration configuration() {
         return latest;
     }
 
@@ -116,8 +116,8 @@ final class Log {
         return configurations.isEmpty() ? 0 : configurations.lastKey();
     }
 
-    Configuration configurationAt(long index) {
-        Map.Entry<Long, Configuration> found = configurations.floorEntry(index);
-        return found == null ? Configuration.NONE : found.getValue();
+    VoterConfiguration configurationAt(long index) {
+        Map.Entry<Long, VoterConfiguration> found = configurations.floorEntry(index);
+        return found == null ? VoterConfiguration.NONE : found.getValue();
     }
 }

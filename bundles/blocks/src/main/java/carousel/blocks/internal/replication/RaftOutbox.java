@@ -9,15 +9,15 @@ import java.util.function.Consumer;
  * Sends messages and counts those that the ring has not yet delivered back. Senders limit that count, which bounds the
  * memory of a stalled ring and makes batches grow with the load.
  */
-final class Outbox {
+final class RaftOutbox {
     /** The counts are reset after this long without any delivery, in case messages were lost. */
     private static final int MAX_STALLED_TICKS = 10 * Engine.TICKS_PER_SECOND;
 
     private final Consumer<ByteBuffer> transport;
-    private final Map<Message.Type, Integer> undelivered = new EnumMap<>(Message.Type.class);
+    private final Map<RaftMessage.Type, Integer> undelivered = new EnumMap<>(RaftMessage.Type.class);
     private int stalledTicks;
 
-    Outbox(Consumer<ByteBuffer> transport) {
+    RaftOutbox(Consumer<ByteBuffer> transport) {
         this.transport = transport;
     }
 
@@ -31,11 +31,11 @@ final class Outbox {
         transport.accept(message);
     }
 
-    int undelivered(Message.Type type) {
+    int undelivered(RaftMessage.Type type) {
         return undelivered.getOrDefault(type, 0);
     }
 
-    void delivered(Message.Type type) {
+    void delivered(RaftMessage.Type type) {
         undelivered.computeIfPresent(type, (key, count) -> count > 1 ? count - 1 : null);
         stalledTicks = 0;
     }

@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication;
 
 /** The memory limits of one replica, as fractions of the heap. */
-record Limits(long heapBytes) {
+record MemoryLimits(long heapBytes) {
     /** The commands that one member has in flight, and also the leader's uncommitted entries. */
     long windowBytes() {
         return Math.min(heapBytes / 512, 512 << 10);

@@ -1,6 +1,6 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.storage.Store;
+import carousel.blocks.internal.storage.ReplicaStore;
 import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
 import java.io.IOException;
@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a member's state to its {@link Store} in the background. All changes reach the store in the order in which the
+ * Writes a member's state to its {@link ReplicaStore} in the background. All changes reach the store in the order in which the
  * protocol thread requests them. Without a store, every request completes immediately.
  */
-final class Disk {
+final class StoreWriter {
     /** The version of the encoding of metadata, entries and the ledger. */
     private static final int FORMAT = 1;
 
@@ -47,11 +47,11 @@ final class Disk {
      * @param commitIndex an index that was committed when the entries were written
      */
     record Loaded(
-            @Nullable Metadata metadata, Ledger ledger, long snapshotBytes, List<Entry> entries, long commitIndex) {}
+            @Nullable Metadata metadata, RaftLedger ledger, long snapshotBytes, List<RaftEntry> entries, long commitIndex) {}
 
     /** A snapshot that is being written. */
     static final class Draft {
-        private Store.@Nullable SnapshotWriter writer;
+        private ReplicaStore.@Nullable SnapshotWriter writer;
         private long sizeBytes;
 
         private void write(byte[] chunk) throws IOException {
@@ -61,20 +61,20 @@ final class Disk {
     }
 
     private interface Job {
-        void run(Store store) throws IOException;
+        void run(ReplicaStore store) throws IOException;
     }
 
-    private final @Nullable Store store;
-    private final Host host;
-    private final Log log;
-    private final Limits limits;
+    private final @Nullable ReplicaStore store;
+    private final ReplicaHost host;
+    private final RaftLog log;
+    private final MemoryLimits limits;
     private final Executor thread;
     private final Executor snapshotThread;
     private volatile boolean isStopped;
     private volatile long snapshotBytes;
 
     // Confined to the disk thread.
-    private final Set<Store.SnapshotWriter> writers = new LinkedHashSet<>();
+    private final Set<ReplicaStore.SnapshotWriter> writers = new LinkedHashSet<>();
     private boolean hasUnsyncedEntries;
 
     /** Held while the store is read at the start, so that it is not closed in the meantime. */
@@ -90,7 +90,7 @@ final class Disk {
     private boolean isCompacting;
     private int clearCount;
 
-    Disk(ReplicaSettings settings, Environment environment, Host host, Log log, Limits limits) {
+    StoreWriter(ReplicaSettings settings, Environment environment, ReplicaHost host, RaftLog log, MemoryLimits limits) {
         this.store = settings.store();
         this.host = host;
         this.log = log;
@@ -100,13 +100,13 @@ final class Disk {
     }
 
     private void submit(Executor executor, Job job) {
-        Store target = store;
+        ReplicaStore target = store;
         if (target != null) {
             executor.execute(() -> run(target, job));
         }
     }
 
-    private void run(Store target, Job job) {
+    private void run(ReplicaStore target, Job job) {
         try {
             if (!isStopped) {
                 job.run(target);
@@ -132,7 +132,7 @@ final class Disk {
     /** Reads the store on the state machine's thread, and passes the result to a handler on the protocol thread. */
     void load(Applier applier, Consumer<Loaded> handler) {
         if (store == null) {
-            handler.accept(new Loaded(null, new Ledger(LogPosition.NONE), 0, List.of(), 0));
+            handler.accept(new Loaded(null, new RaftLedger(LogPosition.NONE), 0, List.of(), 0));
             return;
         }
         submit(applier::run, target -> {
@@ -154,15 +154,15 @@ final class Disk {
         });
     }
 
-    private static Loaded read(Store store, Snapshots.Restore restore) throws IOException {
-        Store.Contents contents = store.open();
+    private static Loaded read(ReplicaStore store, ChunkedSnapshots.Restore restore) throws IOException {
+        ReplicaStore.Contents contents = store.open();
         byte[] metadataBytes = contents.metadata();
         Metadata metadata = metadataBytes == null ? null : Metadata.decode(metadataBytes);
-        Ledger ledger = new Ledger(LogPosition.NONE);
+        RaftLedger ledger = new RaftLedger(LogPosition.NONE);
         long sizeBytes = 0;
         if (contents.snapshotIndex() > 0) {
-            try (Store.SnapshotReader reader = store.readSnapshot()) {
-                ledger = Ledger.decode(Objects.requireNonNull(reader.read(), "The snapshot is empty."));
+            try (ReplicaStore.SnapshotReader reader = store.readSnapshot()) {
+                ledger = RaftLedger.decode(Objects.requireNonNull(reader.read(), "The snapshot is empty."));
                 for (byte[] chunk = reader.read(); chunk != null; chunk = reader.read()) {
                     sizeBytes += chunk.length;
                     restore.addChunk(chunk);
@@ -170,12 +170,12 @@ final class Disk {
             }
             restore.finish();
         }
-        List<Entry> entries = new ArrayList<>();
+        List<RaftEntry> entries = new ArrayList<>();
         long commitIndex = ledger.index();
         for (byte[] bytes : contents.entries()) {
             Decoder in = new Decoder(bytes);
             commitIndex = Math.max(commitIndex, in.getLong());
-            entries.add(Entry.read(in));
+            entries.add(RaftEntry.read(in));
         }
         return new Loaded(metadata, ledger, sizeBytes, entries, commitIndex);
     }
@@ -232,7 +232,7 @@ final class Disk {
 
     private Job takeNewEntries(long commitIndex) {
         long firstIndex = writtenIndex + 1;
-        List<Entry> entries = new ArrayList<>();
+        List<RaftEntry> entries = new ArrayList<>();
         for (long index = firstIndex; store != null && index <= log.lastIndex(); index++) {
             entries.add(log.get(index));
         }
@@ -246,9 +246,9 @@ final class Disk {
         };
     }
 
-    private static List<byte[]> encode(long firstIndex, List<Entry> entries, long commitIndex) {
+    private static List<byte[]> encode(long firstIndex, List<RaftEntry> entries, long commitIndex) {
         List<byte[]> encoded = new ArrayList<>(entries.size());
-        for (Entry entry : entries) {
+        for (RaftEntry entry : entries) {
             // A crash can cut off the later entries, so an entry states nothing about them.
             Encoder out = new Encoder(entry.payload().sizeBytes())
                     .putLong(Math.min(commitIndex, firstIndex + encoded.size()));
@@ -273,7 +273,7 @@ final class Disk {
         snapshotIndex = 0;
         bytesSinceSnapshot = 0;
         clearCount++;
-        submit(thread, Store::clear);
+        submit(thread, ReplicaStore::clear);
     }
 
     Draft newDraft() {
@@ -282,8 +282,8 @@ final class Disk {
         return draft;
     }
 
-    private void open(Store target, Draft draft) throws IOException {
-        Store.SnapshotWriter writer = target.writeSnapshot();
+    private void open(ReplicaStore target, Draft draft) throws IOException {
+        ReplicaStore.SnapshotWriter writer = target.writeSnapshot();
         draft.writer = writer;
         writers.add(writer);
     }
@@ -298,7 +298,7 @@ final class Disk {
     }
 
     private void close(Draft draft) throws IOException {
-        Store.SnapshotWriter writer = Objects.requireNonNull(draft.writer);
+        ReplicaStore.SnapshotWriter writer = Objects.requireNonNull(draft.writer);
         writers.remove(writer);
         writer.close();
     }
@@ -321,7 +321,7 @@ final class Disk {
     }
 
     /** Writes a snapshot in the background if the log has grown enough, so that the store can drop old entries. */
-    void compactIfDue(Ledger ledger, Applier applier) {
+    void compactIfDue(RaftLedger ledger, Applier applier) {
         long index = ledger.index();
         if (store == null
                 || isCompacting
@@ -351,7 +351,7 @@ final class Disk {
                 failure -> host.fail("state machine", failure));
     }
 
-    private void writeAll(Draft draft, byte[] header, Snapshots.Snapshot snapshot, Runnable then) throws IOException {
+    private void writeAll(Draft draft, byte[] header, ChunkedSnapshots.Snapshot snapshot, Runnable then) throws IOException {
         for (byte[] chunk = header; chunk != null; chunk = snapshot.nextChunk()) {
             if (isStopped) {
                 return;
@@ -365,7 +365,7 @@ final class Disk {
     /** Skips the queued requests, closes the store and then runs a task on any thread. */
     void close(Runnable then) {
         isStopped = true;
-        Store target = store;
+        ReplicaStore target = store;
         if (target == null) {
             then.run();
             return;
@@ -373,11 +373,11 @@ final class Disk {
         snapshotThread.execute(() -> thread.execute(() -> {
             synchronized (loading) {
                 try (target) {
-                    for (Store.SnapshotWriter writer : writers) {
+                    for (ReplicaStore.SnapshotWriter writer : writers) {
                         writer.close();
                     }
                 } catch (IOException | RuntimeException e) {
-                    LoggerFactory.getLogger(Disk.class).warn("Closing the data directory failed", e);
+                    LoggerFactory.getLogger(StoreWriter.class).warn("Closing the data directory failed", e);
                 }
             }
             then.run();

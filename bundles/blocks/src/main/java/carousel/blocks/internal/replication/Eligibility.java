@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.replication.Message.Report;
-import carousel.blocks.internal.replication.Peers.Peer;
+import carousel.blocks.internal.replication.RaftMessage.Report;
+import carousel.blocks.internal.replication.RaftPeers.Peer;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Decides from the members' reports whether this member may become the leader, and whose votes it needs. Reports can be
  * out of date, so safety rests on the votes alone.
  */
-final class Candidacy {
+final class Eligibility {
     /**
      * The conditions of one election.
      *
@@ -20,22 +20,22 @@ final class Candidacy {
      * @param needed how many of them must vote
      * @param first the configuration that the winner appends first, or null after an ordinary election
      */
-    record Plan(List<Long> voters, int needed, @Nullable Configuration first) {
+    record Plan(List<Long> voters, int needed, @Nullable VoterConfiguration first) {
         /** Returns a plan in which every seat of the new configuration must vote. */
-        static Plan unanimous(Configuration first) {
+        static Plan unanimous(VoterConfiguration first) {
             return new Plan(List.copyOf(first.seats().values()), first.seats().size(), first);
         }
     }
 
     private final Consensus consensus;
-    private final Peers peers;
+    private final RaftPeers peers;
 
     /** Whether this member has ever met a member with state, or had state itself. */
     private boolean hasSeenState;
 
     private long highestStamp;
 
-    Candidacy(Consensus consensus) {
+    Eligibility(Consensus consensus) {
         this.consensus = consensus;
         peers = consensus.peers;
     }
@@ -57,7 +57,7 @@ final class Candidacy {
     /** Returns the plan of an ordinary election (Z-3), or null if this member cannot win one. */
     @Nullable
     Plan election() {
-        Configuration latest = consensus.configuration();
+        VoterConfiguration latest = consensus.configuration();
         // A voter whose removal is not committed may have the only log that can win, so it must be able to lead.
         boolean isVoter = consensus.isSeatedIn(latest)
                 || (!consensus.isConfigurationCommitted()
@@ -70,17 +70,17 @@ final class Candidacy {
     /** Returns the plan of a takeover by this member (Z-10), or null. */
     @Nullable
     Plan takeover() {
-        Configuration latest = consensus.configuration();
+        VoterConfiguration latest = consensus.configuration();
         if (!consensus.isSeatedIn(latest) || !latest.lineage().equals(consensus.lineage())) {
             return null;
         }
-        Configuration next = afterTakeover(latest, consensus.isConfigurationCommitted());
+        VoterConfiguration next = afterTakeover(latest, consensus.isConfigurationCommitted());
         return next == null ? null : Plan.unanimous(next);
     }
 
     /** Returns the configuration in which restarted members replace their predecessors, if that loses nothing. */
     @Nullable
-    Configuration afterTakeover(Configuration latest, boolean isCommitted) {
+    VoterConfiguration afterTakeover(VoterConfiguration latest, boolean isCommitted) {
         Lineage lineage = latest.lineage();
         List<Integer> replaced = peers.replacedSeats(latest, lineage);
         int present = peers.presentSeats(latest, lineage).size();
@@ -91,7 +91,7 @@ final class Candidacy {
                 || present + replaced.size() < latest.seats().size()) {
             return null;
         }
-        Configuration next = latest;
+        VoterConfiguration next = latest;
         for (int node : replaced) {
             List<Peer> successors = peers.matching(peer -> peer.node() == node
                     && (peer.lineage().isNone() || peer.lineage().equals(lineage)));
@@ -134,13 +134,13 @@ final class Candidacy {
         Lineage lineage = new Lineage(consensus.environment.uniqueNumber(), clockMillis());
         return seats.size() < configured.majority()
                 ? null
-                : Plan.unanimous(new Configuration(lineage, newStampBase(), configured, seats, false, 0));
+                : Plan.unanimous(new VoterConfiguration(lineage, newStampBase(), configured, seats, false, 0));
     }
 
     /** Returns the plan for a new generation that continues from this member's log (Z-11), or null. */
     @Nullable
     Plan continuation() {
-        Configuration latest = consensus.configuration();
+        VoterConfiguration latest = consensus.configuration();
         if (latest.isNone() || !peers.haveAllReported()) {
             return null;
         }
@@ -157,7 +157,7 @@ final class Candidacy {
         return seats.size() < latest.majority()
                 ? null
                 : Plan.unanimous(
-                        new Configuration(lineage, newStampBase(), latest.voters(), seats, false, latest.version()));
+                        new VoterConfiguration(lineage, newStampBase(), latest.voters(), seats, false, latest.version()));
     }
 
     /** Seats this member if it may vote, and one suitable member of each further node. */

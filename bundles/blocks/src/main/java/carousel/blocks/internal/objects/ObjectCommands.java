@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The limit of the state's size is part of the command, so that members with different limits still agree.
  */
-public final class Commands {
+public final class ObjectCommands {
     /** The flag of a put that takes effect only if the entry has the expected value, or is absent if that is null. */
     public static final int CONDITIONAL = 1;
 
@@ -43,7 +43,7 @@ public final class Commands {
         RELEASE
     }
 
-    private Commands() {}
+    private ObjectCommands() {}
 
     /** Returns a command that sets an entry, or removes it if the value is null. */
     public static ByteBuffer put(

@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.GroupMember;
-import carousel.blocks.internal.replication.Message.Report;
+import carousel.blocks.internal.replication.RaftMessage.Report;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The members of the process group, including this one, and what each has reported about itself. */
-final class Peers {
+final class RaftPeers {
     /** A member with its latest report, and its lineage and term at that time. */
     record Peer(GroupMember address, Lineage lineage, long term, Report report) {
         int node() {
@@ -93,7 +93,7 @@ final class Peers {
     }
 
     /** Returns the nodes whose seats are held by members that are present and would follow a leader of the lineage. */
-    List<Integer> presentSeats(Configuration configuration, Lineage lineage) {
+    List<Integer> presentSeats(VoterConfiguration configuration, Lineage lineage) {
         return matching(peer -> configuration.isSeated(peer.node(), peer.identity()) && lineage.admits(peer.lineage()))
                 .stream()
                 .map(Peer::node)
@@ -101,12 +101,12 @@ final class Peers {
                 .toList();
     }
 
-    boolean hasMajority(Configuration configuration, Lineage lineage) {
+    boolean hasMajority(VoterConfiguration configuration, Lineage lineage) {
         return presentSeats(configuration, lineage).size() >= configuration.majority();
     }
 
     /** Returns the nodes that are present, but on which the identity that holds the seat no longer runs. */
-    List<Integer> replacedSeats(Configuration configuration, Lineage lineage) {
+    List<Integer> replacedSeats(VoterConfiguration configuration, Lineage lineage) {
         List<Integer> present = presentSeats(configuration, lineage);
         return configuration.seats().keySet().stream()
                 .filter(node -> !present.contains(node)

@@ -3,7 +3,7 @@ package carousel.blocks.internal.replication;
 import java.nio.ByteBuffer;
 
 /** What the protocol needs from the {@link GroupReplica} around it. All methods are thread-safe. */
-interface Host {
+interface ReplicaHost {
     /** Runs a task on the protocol thread, unless the member has left. */
     void post(Runnable task);
 

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * A read or write that has not started yet, and that the caller runs either blocking or asynchronously. The last step
  * of an operation may call a codec, so it runs on the caller's thread or on the application's executor.
  */
-final class Operation<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(Operation.class);
+final class DeferredOperation<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(DeferredOperation.class);
 
     private final Supplier<CompletableFuture<Supplier<T>>> start;
     private final boolean isWrite;
@@ -28,7 +28,7 @@ final class Operation<T> {
      * @param start starts the operation, and returns a future with its last step
      * @param pendingFutures counts the member's futures that have not completed
      */
-    Operation(
+    DeferredOperation(
             Supplier<CompletableFuture<Supplier<T>>> start,
             boolean isWrite,
             Callbacks callbacks,

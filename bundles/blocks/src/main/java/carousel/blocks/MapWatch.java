@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * listener later receives their differences. The memory that a blocked listener holds therefore does not grow with the
  * number of changes, and the listener still arrives at the current entries.
  */
-final class Watch<V> {
-    private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
+final class MapWatch<V> {
+    private static final Logger LOG = LoggerFactory.getLogger(MapWatch.class);
     private static final int EVENT_OVERHEAD_BYTES = 256;
 
     /** Receives the changes. The values belong to the state and must not be modified. */
@@ -51,7 +51,7 @@ final class Watch<V> {
      * @param map returns the current version of the map
      * @param valueBytes returns the approximate size of a value
      */
-    Watch(
+    MapWatch(
             String mapName,
             String prefix,
             Supplier<Tree<V>> map,

@@ -17,21 +17,21 @@ import org.jspecify.annotations.Nullable;
  * The protocol's own replicated state at the commit index: the configuration and the members' sessions (Z-13). It is
  * the first chunk of every snapshot.
  */
-final class Ledger {
+final class RaftLedger {
     /** Departed sessions are remembered so that a returning member learns which of its commands were applied. */
     private static final int MAX_DEPARTED = 1024;
 
     /** What the group knows about one process. */
     static final class Session {
         final long process;
-        final Member member;
+        final ReplicaMember member;
 
         /** The incarnation from which {@link #lastNumber} has been tracked without interruption. */
         final long firstIncarnation;
 
         long lastNumber;
 
-        Session(long process, Member member, long firstIncarnation, long lastNumber) {
+        Session(long process, ReplicaMember member, long firstIncarnation, long lastNumber) {
             this.process = process;
             this.member = member;
             this.firstIncarnation = firstIncarnation;
@@ -46,20 +46,20 @@ final class Ledger {
         }
 
         private static Session read(Decoder in) {
-            return new Session(in.getLong(), new Member(Addresses.read(in), in.getLong()), in.getLong(), in.getLong());
+            return new Session(in.getLong(), new ReplicaMember(Addresses.read(in), in.getLong()), in.getLong(), in.getLong());
         }
     }
 
     private long term;
     private long index;
-    private Configuration configuration = Configuration.NONE;
+    private VoterConfiguration configuration = VoterConfiguration.NONE;
 
     /** The current members by process number, in the order of their addresses. */
     private Map<Long, Session> sessions = new LinkedHashMap<>();
 
     private final Map<Long, Session> departed = new LinkedHashMap<>();
 
-    Ledger(LogPosition position) {
+    RaftLedger(LogPosition position) {
         term = position.term();
         index = position.index();
     }
@@ -77,7 +77,7 @@ final class Ledger {
         return configuration.stampBase() + index;
     }
 
-    Configuration configuration() {
+    VoterConfiguration configuration() {
         return configuration;
     }
 
@@ -94,7 +94,7 @@ final class Ledger {
         return current != null ? current : departed.get(process);
     }
 
-    List<Member> members() {
+    List<ReplicaMember> members() {
         return sessions.values().stream().map(session -> session.member).toList();
     }
 
@@ -112,7 +112,7 @@ final class Ledger {
 
     /** Returns the sender if the command is to be applied, or null if it is a duplicate, out of order or too late. */
     @Nullable
-    Member admit(CommandReference command) {
+    ReplicaMember admit(CommandReference command) {
         Session session = sessions.get(command.process());
         if (session == null
                 || session.member.incarnation() != command.incarnation()
@@ -125,7 +125,7 @@ final class Ledger {
     }
 
     /** Sets the configuration. Returns whether the members changed: a new generation ends all sessions. */
-    boolean setConfiguration(Configuration next) {
+    boolean setConfiguration(VoterConfiguration next) {
         boolean endsSessions = !next.lineage().equals(configuration.lineage()) && !sessions.isEmpty();
         configuration = next;
         if (endsSessions) {
@@ -158,7 +158,7 @@ final class Ledger {
             return current;
         }
         Session earlier = current != null ? current : departed.remove(process);
-        Member member = new Member(address, stamp());
+        ReplicaMember member = new ReplicaMember(address, stamp());
         return earlier == null
                 ? new Session(process, member, member.incarnation(), 0)
                 : new Session(process, member, earlier.firstIncarnation, earlier.lastNumber);
@@ -173,10 +173,10 @@ final class Ledger {
                 .toArray();
     }
 
-    static Ledger decode(byte[] bytes) {
+    static RaftLedger decode(byte[] bytes) {
         Decoder in = new Decoder(bytes);
-        Ledger ledger = new Ledger(LogPosition.read(in));
-        ledger.configuration = Configuration.readFields(in);
+        RaftLedger ledger = new RaftLedger(LogPosition.read(in));
+        ledger.configuration = VoterConfiguration.readFields(in);
         in.getList(Session::read).forEach(session -> ledger.sessions.put(session.process, session));
         in.getList(Session::read).forEach(session -> ledger.departed.put(session.process, session));
         return ledger;

@@ -9,28 +9,28 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Keeps track of the application's pending operations, so that each of them completes whatever happens. */
-final class Operations {
+final class PendingOperations {
     /** The operations that have a deadline, oldest first. */
-    private final Deque<Operation<?>> timed = new ArrayDeque<>();
+    private final Deque<PendingOperation<?>> timed = new ArrayDeque<>();
 
     /** The operations that wait for the member to become available. They need not have a deadline. */
-    private final List<Operation<Void>> awaitingAvailability = new ArrayList<>();
+    private final List<PendingOperation<Void>> awaitingAvailability = new ArrayList<>();
 
     /** The operations from that list that only wait for the state machine's thread. */
-    private final List<Operation<Void>> completing = new ArrayList<>();
+    private final List<PendingOperation<Void>> completing = new ArrayList<>();
 
-    void addTimed(Operation<?> operation) {
+    void addTimed(PendingOperation<?> operation) {
         timed.add(operation);
     }
 
-    void awaitAvailability(Operation<Void> operation) {
+    void awaitAvailability(PendingOperation<Void> operation) {
         awaitingAvailability.removeIf(waiting -> waiting.future.isDone());
         awaitingAvailability.add(operation);
     }
 
     /** Completes the waiting operations once the state machine knows that the member is available. */
     void available(Applier applier) {
-        completing.removeIf(Operation::isDone);
+        completing.removeIf(PendingOperation::isDone);
         completing.addAll(awaitingAvailability);
         awaitingAvailability.forEach(operation -> applier.run(() -> operation.complete(null)));
         awaitingAvailability.clear();
@@ -48,22 +48,22 @@ final class Operations {
         while (!timed.isEmpty() && timed.element().deadlineMillis <= nowMillis) {
             timed.remove().giveUp(state, reason.get());
         }
-        timed.removeIf(Operation::isDone);
+        timed.removeIf(PendingOperation::isDone);
     }
 
     /** Fails the operations that have had no effect yet. The others can still succeed when the majority returns. */
-    void failUnsent(Diagnosis diagnosis) {
-        for (Operation<?> operation : timed) {
+    void failUnsent(ReplicaDiagnosis diagnosis) {
+        for (PendingOperation<?> operation : timed) {
             if (operation.outcome == Kind.NOT_APPLIED) {
                 operation.giveUp(diagnosis.state(), diagnosis.reason());
             }
         }
     }
 
-    void failAll(Diagnosis diagnosis) {
+    void failAll(ReplicaDiagnosis diagnosis) {
         timed.forEach(operation -> operation.giveUp(diagnosis.state(), diagnosis.reason()));
         timed.clear();
-        for (List<Operation<Void>> waiting : List.of(awaitingAvailability, completing)) {
+        for (List<PendingOperation<Void>> waiting : List.of(awaitingAvailability, completing)) {
             waiting.forEach(operation ->
                     operation.fail(new ReplicationException(Kind.NOT_APPLIED, diagnosis.state(), diagnosis.reason())));
             waiting.clear();

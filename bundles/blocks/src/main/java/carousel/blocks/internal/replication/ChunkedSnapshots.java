@@ -3,7 +3,7 @@ package carousel.blocks.internal.replication;
 import org.jspecify.annotations.Nullable;
 
 /** Saves and restores a state in chunks, so that a transfer needs little extra memory. */
-public interface Snapshots {
+public interface ChunkedSnapshots {
     /** The recommended size of a chunk. A chunk may be larger if it holds a single large item. */
     int CHUNK_BYTES = 96 << 10;
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests the queues of listeners. A listener is blocked for as long as the test runs no task. */
-class WatchTest {
+class MapWatchTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Callbacks callbacks = new Callbacks(tasks::add, null, (delay, task) -> () -> {});
     private Tree<Integer> map = Tree.empty();
@@ -32,13 +32,13 @@ class WatchTest {
     }
 
     /** Each value counts as one MiB, so a few changes fill the backlog. */
-    private Watch<Integer> start(String prefix, Watch.Receiver<Integer> receiver) {
-        Watch<Integer> watch = new Watch<>("map", prefix, () -> map, value -> 1 << 20, receiver, callbacks);
+    private MapWatch<Integer> start(String prefix, MapWatch.Receiver<Integer> receiver) {
+        MapWatch<Integer> watch = new MapWatch<>("map", prefix, () -> map, value -> 1 << 20, receiver, callbacks);
         watch.start();
         return watch;
     }
 
-    private void set(Watch<Integer> watch, String key, @Nullable Integer value) {
+    private void set(MapWatch<Integer> watch, String key, @Nullable Integer value) {
         map = map.with(key, value);
         watch.entryChanged(key);
     }
@@ -47,7 +47,7 @@ class WatchTest {
     void reportsPresentEntriesAndThenEachChangeDespiteFailures() {
         map = map.with("a1", 1).with("b", 1);
         List<String> events = new ArrayList<>();
-        Watch<Integer> watch = start("a", (key, previous, value) -> {
+        MapWatch<Integer> watch = start("a", (key, previous, value) -> {
             events.add(key + " " + previous + " " + value);
             throw new AssertionError("This listener fails on purpose.");
         });
@@ -67,7 +67,7 @@ class WatchTest {
     void blockedListenerGetsFewEventsAndArrivesAtTheCurrentEntries() {
         Map<String, Integer> copy = new HashMap<>();
         List<Boolean> isConsistent = new ArrayList<>();
-        Watch<Integer> watch = start("", (key, previous, value) -> {
+        MapWatch<Integer> watch = start("", (key, previous, value) -> {
             isConsistent.add(Objects.equals(previous, value == null ? copy.remove(key) : copy.put(key, value)));
         });
         Random random = new Random(1);

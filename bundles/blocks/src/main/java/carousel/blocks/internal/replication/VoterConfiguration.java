@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * @param isChanging whether the next configuration may have majorities that this one does not have (Z-8)
  * @param version the number of voters that were added or removed since the founding
  */
-record Configuration(
+record VoterConfiguration(
         Lineage lineage,
         long stampBase,
         Voters voters,
@@ -25,7 +25,7 @@ record Configuration(
         int version)
         implements Payload {
     /** The configuration of an empty log. It has no seats, so it never has a majority. */
-    static final Configuration NONE = new Configuration(Lineage.NONE, 0, Voters.NONE, new TreeMap<>(), false, 0);
+    static final VoterConfiguration NONE = new VoterConfiguration(Lineage.NONE, 0, Voters.NONE, new TreeMap<>(), false, 0);
 
     boolean isNone() {
         return lineage.isNone();
@@ -40,39 +40,39 @@ record Configuration(
         return holder != null && holder == identity;
     }
 
-    Configuration withSeats(NavigableMap<Integer, Long> newSeats) {
-        return new Configuration(lineage, stampBase, voters, newSeats, false, version);
+    VoterConfiguration withSeats(NavigableMap<Integer, Long> newSeats) {
+        return new VoterConfiguration(lineage, stampBase, voters, newSeats, false, version);
     }
 
-    Configuration withChanging(boolean newChanging) {
-        return new Configuration(lineage, stampBase, voters, seats, newChanging, version);
+    VoterConfiguration withChanging(boolean newChanging) {
+        return new VoterConfiguration(lineage, stampBase, voters, seats, newChanging, version);
     }
 
-    Configuration withSeat(int node, long identity) {
+    VoterConfiguration withSeat(int node, long identity) {
         NavigableMap<Integer, Long> newSeats = new TreeMap<>(seats);
         newSeats.put(node, identity);
         return withSeats(newSeats);
     }
 
-    Configuration withVacantSeat(int node) {
+    VoterConfiguration withVacantSeat(int node) {
         NavigableMap<Integer, Long> newSeats = new TreeMap<>(seats);
         newSeats.remove(node);
         return withSeats(newSeats);
     }
 
-    Configuration withVoter(int node, long identity) {
+    VoterConfiguration withVoter(int node, long identity) {
         List<Integer> nodes = new ArrayList<>(voters.nodes());
         nodes.add(node);
         return withSeat(node, identity).withVoters(nodes);
     }
 
-    Configuration withoutVoter(int node) {
+    VoterConfiguration withoutVoter(int node) {
         return withVacantSeat(node)
                 .withVoters(voters.nodes().stream().filter(id -> id != node).toList());
     }
 
-    private Configuration withVoters(List<Integer> nodes) {
-        return new Configuration(lineage, stampBase, Voters.of(nodes), seats, false, version + 1);
+    private VoterConfiguration withVoters(List<Integer> nodes) {
+        return new VoterConfiguration(lineage, stampBase, Voters.of(nodes), seats, false, version + 1);
     }
 
     /**
@@ -101,13 +101,13 @@ record Configuration(
                 .putInt(version);
     }
 
-    static Configuration readFields(Decoder in) {
+    static VoterConfiguration readFields(Decoder in) {
         Lineage lineage = Lineage.read(in);
         long stampBase = in.getLong();
         Voters voters = Voters.read(in);
         NavigableMap<Integer, Long> seats = new TreeMap<>();
         in.getList(from -> Map.entry(from.getInt(), from.getLong()))
                 .forEach(seat -> seats.put(seat.getKey(), seat.getValue()));
-        return new Configuration(lineage, stampBase, voters, seats, in.getBoolean(), in.getInt());
+        return new VoterConfiguration(lineage, stampBase, voters, seats, in.getBoolean(), in.getInt());
     }
 }

@@ -1,12 +1,12 @@
 package carousel.blocks.internal.replication;
 
-import carousel.blocks.internal.replication.Message.Append;
-import carousel.blocks.internal.replication.Message.Fetch;
-import carousel.blocks.internal.replication.Message.Report;
 import carousel.blocks.internal.replication.Payload.CommandReference;
+import carousel.blocks.internal.replication.RaftMessage.Append;
+import carousel.blocks.internal.replication.RaftMessage.Fetch;
+import carousel.blocks.internal.replication.RaftMessage.Report;
 
 /** Copies the leader's log (Z-4), and requests the entries that this member has missed. */
-final class Follower {
+final class RaftFollower {
     private static final int FETCH_RETRY_TICKS = Engine.TICKS_PER_SECOND;
 
     /** A leader that answers no request for this long, although the ring works, is replaced. */
@@ -23,7 +23,7 @@ final class Follower {
     private int unansweredTicks;
     private long commitIndexAtTick;
 
-    Follower(Consensus consensus) {
+    RaftFollower(Consensus consensus) {
         this.consensus = consensus;
     }
 
@@ -83,19 +83,19 @@ final class Follower {
             consensus.matched(previous.index());
         }
         long index = previous.index();
-        for (Entry sent : append.entries()) {
+        for (RaftEntry sent : append.entries()) {
             // Resolve every reference, so that the cache releases the commands of rejected entries too.
             Payload payload =
                     sent.payload() instanceof CommandReference id ? consensus.requests.take(id) : sent.payload();
             index++;
             if (isAccepted && payload != null && index == consensus.matchedIndex() + 1) {
-                accept(index, new Entry(sent.term(), payload));
+                accept(index, new RaftEntry(sent.term(), payload));
             }
         }
         consensus.commit(Math.min(append.commitIndex(), consensus.matchedIndex()));
     }
 
-    private void accept(long index, Entry entry) {
+    private void accept(long index, RaftEntry entry) {
         if (consensus.log.contains(new LogPosition(entry.term(), index))) {
             consensus.matched(index);
             return;

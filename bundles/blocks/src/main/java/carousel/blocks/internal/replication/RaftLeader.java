@@ -1,13 +1,13 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.GroupMember;
-import carousel.blocks.internal.replication.Message.Append;
-import carousel.blocks.internal.replication.Message.ChangeVoters;
-import carousel.blocks.internal.replication.Message.Fetch;
-import carousel.blocks.internal.replication.Message.TooOld;
 import carousel.blocks.internal.replication.Payload.Command;
 import carousel.blocks.internal.replication.Payload.Members;
-import carousel.blocks.internal.replication.Peers.Peer;
+import carousel.blocks.internal.replication.RaftMessage.Append;
+import carousel.blocks.internal.replication.RaftMessage.ChangeVoters;
+import carousel.blocks.internal.replication.RaftMessage.Fetch;
+import carousel.blocks.internal.replication.RaftMessage.TooOld;
+import carousel.blocks.internal.replication.RaftPeers.Peer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Decides the order of the log during one term, and sends missing entries to members that are behind. */
-final class Leader {
+final class RaftLeader {
     private static final int MAX_UNDELIVERED_APPENDS = 4;
 
     /** One answer carries several windows of entries, so that a member catches up faster than the log grows. */
@@ -38,7 +38,7 @@ final class Leader {
     }
 
     private final Consensus consensus;
-    private final Log log;
+    private final RaftLog log;
     private final SeatPlanner planner;
     private final long firstIndex;
 
@@ -54,7 +54,7 @@ final class Leader {
     private @Nullable NavigableMap<GroupMember, Long> members;
 
     /** @param first the configuration with which the leader founds or takes over the group, or null */
-    Leader(Consensus consensus, @Nullable Configuration first) {
+    RaftLeader(Consensus consensus, @Nullable VoterConfiguration first) {
         this.consensus = consensus;
         log = consensus.log;
         planner = new SeatPlanner(consensus);
@@ -68,7 +68,7 @@ final class Leader {
     }
 
     private void append(Payload payload) {
-        consensus.append(new Entry(consensus.term(), payload));
+        consensus.append(new RaftEntry(consensus.term(), payload));
     }
 
     private boolean isEstablished() {
@@ -108,7 +108,7 @@ final class Leader {
             append(new Members(present));
         }
         if (isEstablished() && consensus.isConfigurationCommitted()) { // Z-7
-            Configuration next = planner.next();
+            VoterConfiguration next = planner.next();
             if (next != null) {
                 append(next);
             }
@@ -157,7 +157,7 @@ final class Leader {
 
     /** Appends the waiting commands, and sends new and requested entries. */
     void flush() {
-        if (consensus.outbox.undelivered(Message.Type.APPEND) < MAX_UNDELIVERED_APPENDS) {
+        if (consensus.outbox.undelivered(RaftMessage.Type.APPEND) < MAX_UNDELIVERED_APPENDS) {
             while (mayAppend() && log.bytesAfter(consensus.commitIndex()) < consensus.limits.windowBytes()) {
                 Command command = consensus.requests.takeOldest();
                 if (command == null) {
@@ -168,7 +168,7 @@ final class Leader {
             sendNewEntries();
         }
         Iterator<Map.Entry<GroupMember, Fetch>> waiting = fetches.entrySet().iterator();
-        while (waiting.hasNext() && consensus.outbox.undelivered(Message.Type.CATCH_UP) < WINDOWS_PER_FETCH) {
+        while (waiting.hasNext() && consensus.outbox.undelivered(RaftMessage.Type.CATCH_UP) < WINDOWS_PER_FETCH) {
             Map.Entry<GroupMember, Fetch> fetch = waiting.next();
             answer(fetch.getKey(), fetch.getValue());
             waiting.remove();
@@ -179,13 +179,13 @@ final class Leader {
         if (sentIndex == log.lastIndex()) {
             return;
         }
-        List<Entry> entries = new ArrayList<>();
+        List<RaftEntry> entries = new ArrayList<>();
         for (long index = sentIndex + 1; index <= log.lastIndex(); index++) {
-            Entry entry = log.get(index);
+            RaftEntry entry = log.get(index);
             // All members have received the commands of the followers. The leader's own travel only here.
             entries.add(
                     entry.payload() instanceof Command command && command.id().process() != consensus.process
-                            ? new Entry(entry.term(), command.id())
+                            ? new RaftEntry(entry.term(), command.id())
                             : entry);
         }
         consensus.send(
@@ -203,10 +203,10 @@ final class Leader {
         boolean isLast = false;
         for (int count = 1; !isLast; count++) {
             LogPosition previous = log.positionAt(index);
-            List<Entry> entries = new ArrayList<>();
+            List<RaftEntry> entries = new ArrayList<>();
             long bytes = 0;
             while (index < sentIndex && bytes < consensus.limits.windowBytes()) {
-                Entry entry = log.get(++index);
+                RaftEntry entry = log.get(++index);
                 entries.add(entry);
                 bytes += entry.payload().sizeBytes();
             }

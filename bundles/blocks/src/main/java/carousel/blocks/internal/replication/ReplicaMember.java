@@ -9,4 +9,4 @@ import carousel.api.cpg.GroupMember;
  * @param incarnation the stamp of the log entry that admitted the member. A process gets a higher one after a restart
  *     or after the majority has continued without it. Members that were admitted together have the same number
  */
-public record Member(GroupMember address, long incarnation) {}
+public record ReplicaMember(GroupMember address, long incarnation) {}

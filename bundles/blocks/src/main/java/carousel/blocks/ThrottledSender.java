@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * back to this member. {@link carousel.api.cpg.SendQueue} waits for the session's futures instead, and so stalls while
  * an application blocks the common pool. Thread-safe.
  */
-final class Outbox {
-    private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
+final class ThrottledSender {
+    private static final Logger LOG = LoggerFactory.getLogger(ThrottledSender.class);
     private static final int MAX_IN_FLIGHT = 64;
 
     private final CpgSession session;
@@ -24,7 +24,7 @@ final class Outbox {
     private int inFlight;
     private boolean isSending;
 
-    Outbox(CpgSession session) {
+    ThrottledSender(CpgSession session) {
         this.session = session;
     }
 
