@@ -26,19 +26,19 @@ public record Voters(int count, List<Integer> nodes) {
         return new Voters(count, List.of());
     }
 
-    boolean allows(int node) {
+    public boolean allows(int node) {
         return nodes.isEmpty() ? count > 0 : nodes.contains(node);
     }
 
-    int majority() {
+    public int majority() {
         return count / 2 + 1;
     }
 
-    void write(Encoder out) {
+    public void write(Encoder out) {
         out.putInt(count).putList(nodes, (node, to) -> to.putInt(node));
     }
 
-    static Voters read(Decoder in) {
+    public static Voters read(Decoder in) {
         return new Voters(in.getInt(), List.copyOf(in.getList(Decoder::getInt)));
     }
 

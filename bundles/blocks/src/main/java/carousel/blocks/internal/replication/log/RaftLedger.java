@@ -1,0 +1,182 @@
+package carousel.blocks.internal.replication.log;
+
+import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.replication.ReplicaMember;
+import carousel.blocks.internal.replication.log.Payload.CommandReference;
+import carousel.blocks.internal.replication.log.Payload.Members;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The protocol's own replicated state at the commit index: the configuration and the members' sessions (Z-13). It is
+ * the first chunk of every snapshot.
+ */
+public final class RaftLedger {
+    /** Departed sessions are remembered so that a returning member learns which of its commands were applied. */
+    private static final int MAX_DEPARTED = 1024;
+
+    /** What the group knows about one process. */
+    public static final class Session {
+        final long process;
+        public final ReplicaMember member;
+
+        /** The incarnation from which {@link #lastNumber} has been tracked without interruption. */
+        public final long firstIncarnation;
+
+        public long lastNumber;
+
+        Session(long process, ReplicaMember member, long firstIncarnation, long lastNumber) {
+            this.process = process;
+            this.member = member;
+            this.firstIncarnation = firstIncarnation;
+            this.lastNumber = lastNumber;
+        }
+
+        private void write(Encoder out) {
+            Addresses.write(out.putLong(process), member.address())
+                    .putLong(member.incarnation())
+                    .putLong(firstIncarnation)
+                    .putLong(lastNumber);
+        }
+
+        private static Session read(Decoder in) {
+            return new Session(in.getLong(), new ReplicaMember(Addresses.read(in), in.getLong()), in.getLong(), in.getLong());
+        }
+    }
+
+    private long term;
+    private long index;
+    private VoterConfiguration configuration = VoterConfiguration.NONE;
+
+    /** The current members by process number, in the order of their addresses. */
+    private Map<Long, Session> sessions = new LinkedHashMap<>();
+
+    private final Map<Long, Session> departed = new LinkedHashMap<>();
+
+    public RaftLedger(LogPosition position) {
+        term = position.term();
+        index = position.index();
+    }
+
+    public long index() {
+        return index;
+    }
+
+    public LogPosition position() {
+        return new LogPosition(term, index);
+    }
+
+    /** Returns the stamp of the last entry. */
+    public long stamp() {
+        return configuration.stampBase() + index;
+    }
+
+    public VoterConfiguration configuration() {
+        return configuration;
+    }
+
+    /** Returns the session of a current member, or null. */
+    public @Nullable Session session(long process) {
+        return sessions.get(process);
+    }
+
+    /** Returns the session of a current or departed member, or null. */
+    public @Nullable Session latestSession(long process) {
+        Session current = sessions.get(process);
+        return current != null ? current : departed.get(process);
+    }
+
+    public List<ReplicaMember> members() {
+        return sessions.values().stream().map(session -> session.member).toList();
+    }
+
+    public NavigableMap<GroupMember, Long> processes() {
+        NavigableMap<GroupMember, Long> processes = new TreeMap<>();
+        sessions.forEach((process, session) -> processes.put(session.member.address(), process));
+        return processes;
+    }
+
+    /** Moves on to the next entry. One of the following methods then applies its payload. */
+    public void advance(long entryTerm) {
+        term = entryTerm;
+        index++;
+    }
+
+    /** Returns the sender if the command is to be applied, or null if it is a duplicate, out of order or too late. */
+    public @Nullable ReplicaMember admit(CommandReference command) {
+        Session session = sessions.get(command.process());
+        if (session == null
+                || session.member.incarnation() != command.incarnation()
+                || command.number() <= session.lastNumber
+                || (command.number() != session.lastNumber + 1 && !command.isFirst())) {
+            return null;
+        }
+        session.lastNumber = command.number();
+        return session.member;
+    }
+
+    /** Sets the configuration. Returns whether the members changed: a new generation ends all sessions. */
+    public boolean setConfiguration(VoterConfiguration next) {
+        boolean endsSessions = !next.lineage().equals(configuration.lineage()) && !sessions.isEmpty();
+        configuration = next;
+        if (endsSessions) {
+            sessions.clear();
+            departed.clear();
+        }
+        return endsSessions;
+    }
+
+    /** Sets the members. Returns whether they changed. */
+    public boolean setMembers(Members members) {
+        if (members.processes().equals(processes())) {
+            return false;
+        }
+        Map<Long, Session> next = new LinkedHashMap<>();
+        members.processes().forEach((address, process) -> next.put(process, continueOrAdmit(address, process)));
+        departed.putAll(sessions);
+        sessions = next;
+        Iterator<Session> oldestFirst = departed.values().iterator();
+        while (departed.size() > MAX_DEPARTED) {
+            oldestFirst.next();
+            oldestFirst.remove();
+        }
+        return true;
+    }
+
+    private Session continueOrAdmit(GroupMember address, long process) {
+        Session current = sessions.remove(process);
+        if (current != null && current.member.address().equals(address)) {
+            return current;
+        }
+        Session earlier = current != null ? current : departed.remove(process);
+        ReplicaMember member = new ReplicaMember(address, stamp());
+        return earlier == null
+                ? new Session(process, member, member.incarnation(), 0)
+                : new Session(process, member, earlier.firstIncarnation, earlier.lastNumber);
+    }
+
+    public byte[] encode() {
+        Encoder out = new Encoder(256);
+        position().write(out);
+        configuration.writeFields(out);
+        return out.putList(sessions.values(), Session::write)
+                .putList(departed.values(), Session::write)
+                .toArray();
+    }
+
+    public static RaftLedger decode(byte[] bytes) {
+        Decoder in = new Decoder(bytes);
+        RaftLedger ledger = new RaftLedger(LogPosition.read(in));
+        ledger.configuration = VoterConfiguration.readFields(in);
+        in.getList(Session::read).forEach(session -> ledger.sessions.put(session.process, session));
+        in.getList(Session::read).forEach(session -> ledger.departed.put(session.process, session));
+        return ledger;
+    }
+}

@@ -1,0 +1,123 @@
+package carousel.blocks.internal.replication.log;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The recent entries of the log, in memory. The entries up to the base are covered by the state machine. */
+public final class RaftLog {
+    /** An entry, and the total size of all entries up to and including it. */
+    private record Slot(RaftEntry entry, long endBytes) {}
+
+    /** The entries from {@link #head} on. Discarded slots before it are null until the list is compacted. */
+    private final List<@Nullable Slot> slots = new ArrayList<>();
+
+    private final TreeMap<Long, VoterConfiguration> configurations = new TreeMap<>();
+    private VoterConfiguration latest = VoterConfiguration.NONE;
+    private int head;
+    private LogPosition base = LogPosition.NONE;
+    private long baseBytes;
+
+    /** Discards all entries and continues after a snapshot that has the given configuration. */
+    public void reset(LogPosition newBase, VoterConfiguration configuration) {
+        slots.clear();
+        head = 0;
+        base = newBase;
+        baseBytes = 0;
+        configurations.clear();
+        configurations.put(newBase.index(), configuration);
+        latest = configuration;
+    }
+
+    public long baseIndex() {
+        return base.index();
+    }
+
+    public long lastIndex() {
+        return base.index() + slots.size() - head;
+    }
+
+    public LogPosition last() {
+        return positionAt(lastIndex());
+    }
+
+    /** Returns the position of an index from the base to the last one. */
+    public LogPosition positionAt(long index) {
+        return index == base.index() ? base : new LogPosition(get(index).term(), index);
+    }
+
+    public boolean contains(LogPosition position) {
+        return position.index() >= base.index()
+                && position.index() <= lastIndex()
+                && positionAt(position.index()).term() == position.term();
+    }
+
+    public RaftEntry get(long index) {
+        return slot(index).entry();
+    }
+
+    private Slot slot(long index) {
+        return Objects.requireNonNull(slots.get(head + (int) (index - base.index() - 1)));
+    }
+
+    private long endBytes(long index) {
+        return index <= base.index() ? baseBytes : slot(index).endBytes();
+    }
+
+    /** Returns the size of the entries after an index. */
+    public long bytesAfter(long index) {
+        long last = lastIndex();
+        return endBytes(last) - endBytes(Math.min(index, last));
+    }
+
+    public void append(RaftEntry entry) {
+        slots.add(new Slot(entry, endBytes(lastIndex()) + entry.payload().sizeBytes()));
+        if (entry.payload() instanceof VoterConfiguration configuration) {
+            configurations.put(lastIndex(), configuration);
+            latest = configuration;
+        }
+    }
+
+    /** Removes the entries from an index on. */
+    public void truncate(long firstIndex) {
+        slots.subList(head + (int) (firstIndex - base.index() - 1), slots.size())
+                .clear();
+        configurations.tailMap(firstIndex).clear();
+        latest = configurationAt(firstIndex);
+    }
+
+    /** Discards the oldest entries, at most up to an index, until the log fits into a size. */
+    public void discard(long maxIndex, long retainedBytes) {
+        while (base.index() < maxIndex && bytesAfter(base.index()) > retainedBytes) {
+            Slot first = slot(base.index() + 1);
+            base = new LogPosition(first.entry().term(), base.index() + 1);
+            baseBytes = first.endBytes();
+            slots.set(head++, null);
+            if (first.entry().payload() instanceof VoterConfiguration) {
+                configurations.headMap(base.index()).clear();
+            }
+        }
+        if (head > slots.size() / 2) {
+            slots.subList(0, head).clear();
+            head = 0;
+        }
+    }
+
+    /** Returns the latest configuration, which is in effect even if it is not committed (Z-2). */
+    public VoterConfiguration configuration() {
+        return latest;
+    }
+
+    /** Returns an index from which the latest configuration is in effect. */
+    public long configurationIndex() {
+        return configurations.isEmpty() ? 0 : configurations.lastKey();
+    }
+
+    public VoterConfiguration configurationAt(long index) {
+        Map.Entry<Long, VoterConfiguration> found = configurations.floorEntry(index);
+        return found == null ? VoterConfiguration.NONE : found.getValue();
+    }
+}

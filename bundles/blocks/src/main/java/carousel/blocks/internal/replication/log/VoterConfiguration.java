@@ -1,0 +1,114 @@
+package carousel.blocks.internal.replication.log;
+
+import carousel.blocks.internal.replication.Voters;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The replicated set of voters (Z-2).
+ *
+ * @param stampBase added to a log index to obtain its stamp (Z-15)
+ * @param seats the identity that votes for each node. A voter that is missing here has a vacant seat
+ * @param isChanging whether the next configuration may have majorities that this one does not have (Z-8)
+ * @param version the number of voters that were added or removed since the founding
+ */
+public record VoterConfiguration(
+        Lineage lineage,
+        long stampBase,
+        Voters voters,
+        NavigableMap<Integer, Long> seats,
+        boolean isChanging,
+        int version)
+        implements Payload {
+    /** The configuration of an empty log. It has no seats, so it never has a majority. */
+    public static final VoterConfiguration NONE = new VoterConfiguration(Lineage.NONE, 0, Voters.NONE, new TreeMap<>(), false, 0);
+
+    public boolean isNone() {
+        return lineage.isNone();
+    }
+
+    public int majority() {
+        return voters.majority();
+    }
+
+    public boolean isSeated(int node, long identity) {
+        Long holder = seats.get(node);
+        return holder != null && holder == identity;
+    }
+
+    VoterConfiguration withSeats(NavigableMap<Integer, Long> newSeats) {
+        return new VoterConfiguration(lineage, stampBase, voters, newSeats, false, version);
+    }
+
+    public VoterConfiguration withChanging(boolean newChanging) {
+        return new VoterConfiguration(lineage, stampBase, voters, seats, newChanging, version);
+    }
+
+    public VoterConfiguration withSeat(int node, long identity) {
+        NavigableMap<Integer, Long> newSeats = new TreeMap<>(seats);
+        newSeats.put(node, identity);
+        return withSeats(newSeats);
+    }
+
+    public VoterConfiguration withVacantSeat(int node) {
+        NavigableMap<Integer, Long> newSeats = new TreeMap<>(seats);
+        newSeats.remove(node);
+        return withSeats(newSeats);
+    }
+
+    public VoterConfiguration withVoter(int node, long identity) {
+        List<Integer> nodes = new ArrayList<>(voters.nodes());
+        nodes.add(node);
+        return withSeat(node, identity).withVoters(nodes);
+    }
+
+    public VoterConfiguration withoutVoter(int node) {
+        return withVacantSeat(node)
+                .withVoters(voters.nodes().stream().filter(id -> id != node).toList());
+    }
+
+    private VoterConfiguration withVoters(List<Integer> nodes) {
+        return new VoterConfiguration(lineage, stampBase, Voters.of(nodes), seats, false, version + 1);
+    }
+
+    /**
+     * Returns whether a member with these configured voters could have founded another group in its place. A list with
+     * further nodes is what a new node starts with, and after a change at run time any list may be an outdated one.
+     */
+    public boolean conflictsWith(Voters configured) {
+        if (configured.count() == 0 || version > 0) {
+            return false;
+        }
+        return (voters.nodes().isEmpty() || configured.nodes().isEmpty())
+                ? configured.count() != voters.count()
+                : !configured.nodes().containsAll(voters.nodes());
+    }
+
+    @Override
+    public void write(Encoder out) {
+        writeFields(out.putByte(3));
+    }
+
+    public void writeFields(Encoder out) {
+        lineage.write(out);
+        voters.write(out.putLong(stampBase));
+        out.putList(seats.entrySet(), (seat, to) -> to.putInt(seat.getKey()).putLong(seat.getValue()))
+                .putBoolean(isChanging)
+                .putInt(version);
+    }
+
+    public static VoterConfiguration readFields(Decoder in) {
+        Lineage lineage = Lineage.read(in);
+        long stampBase = in.getLong();
+        Voters voters = Voters.read(in);
+        NavigableMap<Integer, Long> seats = new TreeMap<>();
+        in.getList(from -> Map.entry(from.getInt(), from.getLong()))
+                .forEach(seat -> seats.put(seat.getKey(), seat.getValue()));
+        return new VoterConfiguration(lineage, stampBase, voters, seats, in.getBoolean(), in.getInt());
+    }
+}

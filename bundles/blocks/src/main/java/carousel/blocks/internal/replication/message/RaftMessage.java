@@ -1,0 +1,371 @@
+package carousel.blocks.internal.replication.message;
+
+import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.replication.log.LogPosition;
+import carousel.blocks.internal.replication.log.Payload;
+import carousel.blocks.internal.replication.log.Payload.Command;
+import carousel.blocks.internal.replication.log.RaftEntry;
+import carousel.blocks.internal.replication.log.VoterConfiguration;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+import java.util.List;
+
+/** The body of a message between members. {@link Envelope} adds the header. */
+public sealed interface RaftMessage {
+    /** The types. Their order defines their numbers on the wire, so add new ones at the end. */
+    enum Type {
+        REPORT,
+        VOTE_REQUEST,
+        VOTE,
+        REQUESTS,
+        APPEND,
+        CATCH_UP,
+        ACK,
+        FETCH,
+        TOO_OLD,
+        READ,
+        READ_REPLY,
+        PULL,
+        CHUNK,
+        CHANGE_VOTERS,
+        CONTINUE
+    }
+
+    Type type();
+
+    void write(Encoder out);
+
+    /** Returns an upper estimate of the size of the variable part, which saves copying a large message. */
+    default int expectedBytes() {
+        return 0;
+    }
+
+    /**
+     * Describes the sender. It is sent after each membership change, and when the sender's role changes.
+     *
+     * @param process a random number that distinguishes the sender from earlier processes with the same address
+     * @param identity see Z-1; 0 while the sender is still reading its disk
+     * @param configured the voters in the sender's settings
+     * @param configuration the latest one in the sender's log
+     * @param isCaughtUp whether the sender has reached the end of the leader's log in this term
+     * @param isOverloaded whether the sender accepts no entries, because its state machine or disk is far behind
+     * @param inherited the version of the state that the sender has from members of release 0.2.0
+     */
+    record Report(
+            long process,
+            long identity,
+            Voters configured,
+            VoterConfiguration configuration,
+            boolean isConfigurationCommitted,
+            LogPosition last,
+            long commitIndex,
+            boolean isLeader,
+            boolean isCaughtUp,
+            boolean isOverloaded,
+            LogPosition inherited,
+            long clockMillis)
+            implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.REPORT;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            configured.write(out.putLong(process).putLong(identity));
+            configuration.writeFields(out);
+            last.write(out.putBoolean(isConfigurationCommitted));
+            out.putLong(commitIndex).putBoolean(isLeader).putBoolean(isCaughtUp).putBoolean(isOverloaded);
+            inherited.write(out);
+            out.putLong(clockMillis);
+        }
+
+        static Report read(Decoder in) {
+            return new Report(
+                    in.getLong(),
+                    in.getLong(),
+                    Voters.read(in),
+                    VoterConfiguration.readFields(in),
+                    in.getBoolean(),
+                    LogPosition.read(in),
+                    in.getLong(),
+                    in.getBoolean(),
+                    in.getBoolean(),
+                    in.getBoolean(),
+                    LogPosition.read(in),
+                    in.getLong());
+        }
+    }
+
+    /**
+     * Requests the votes of the given identities for a new term.
+     *
+     * @param isAfterLoss whether the candidate begins a new generation (Z-11)
+     */
+    record VoteRequest(
+            long process, long term, LogPosition last, LogPosition inherited, boolean isAfterLoss, List<Long> voters)
+            implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.VOTE_REQUEST;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            last.write(out.putLong(process).putLong(term));
+            inherited.write(out);
+            out.putBoolean(isAfterLoss).putList(voters, (identity, to) -> to.putLong(identity));
+        }
+
+        static VoteRequest read(Decoder in) {
+            return new VoteRequest(
+                    in.getLong(),
+                    in.getLong(),
+                    LogPosition.read(in),
+                    LogPosition.read(in),
+                    in.getBoolean(),
+                    in.getList(Decoder::getLong));
+        }
+    }
+
+    /** Grants the vote of an identity to a candidate's process. */
+    record Vote(long candidate, long term, long identity) implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.VOTE;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            out.putLong(candidate).putLong(term).putLong(identity);
+        }
+    }
+
+    /** Carries the sender's commands to all members, so that the leader only has to name them. */
+    record Requests(List<Command> commands) implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.REQUESTS;
+        }
+
+        @Override
+        public int expectedBytes() {
+            int bytes = 0;
+            for (Command command : commands) {
+                bytes += 32 + command.bytes().length;
+            }
+            return bytes;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            out.putList(commands, Command::writeFields);
+        }
+    }
+
+    /**
+     * Carries the leader's entries that follow a position.
+     *
+     * @param recipient the process whose {@link Fetch} this answers, or 0 for new entries
+     * @param isLast whether this message completes that answer
+     */
+    record Append(
+            LogPosition previous, List<RaftEntry> entries, long commitIndex, long lastIndex, long recipient, boolean isLast)
+            implements RaftMessage {
+        @Override
+        public Type type() {
+            return recipient == 0 ? Type.APPEND : Type.CATCH_UP;
+        }
+
+        @Override
+        public int expectedBytes() {
+            int bytes = 0;
+            for (RaftEntry entry : entries) {
+                bytes += 40 + (entry.payload() instanceof Command command ? command.bytes().length : 0);
+            }
+            return bytes;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            previous.write(out);
+            out.putList(entries, RaftEntry::write)
+                    .putLong(commitIndex)
+                    .putLong(lastIndex)
+                    .putLong(recipient)
+                    .putBoolean(isLast);
+        }
+
+        static Append read(Decoder in) {
+            return new Append(
+                    LogPosition.read(in),
+                    in.getList(RaftEntry::read),
+                    in.getLong(),
+                    in.getLong(),
+                    in.getLong(),
+                    in.getBoolean());
+        }
+    }
+
+    /** States that the sender's durable log equals the leader's up to an index (Z-5). */
+    record Ack(long identity, long index) implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.ACK;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            out.putLong(identity).putLong(index);
+        }
+    }
+
+    /** Requests the entries after an index from the leader. */
+    record Fetch(long process, long afterIndex) implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.FETCH;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            out.putLong(process).putLong(afterIndex);
+        }
+    }
+
+    /** Answers a {@link Fetch} for discarded entries. The recipient needs a snapshot of at least the given index. */
+    record TooOld(long recipient, long minIndex) implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.TOO_OLD;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            out.putLong(recipient).putLong(minIndex);
+        }
+    }
+
+    /** Requests the voters' terms and the leader's last index for a read barrier (Z-14). */
+    record Read(long process, long number) implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.READ;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            out.putLong(process).putLong(number);
+        }
+    }
+
+    /**
+     * Answers a {@link Read}.
+     *
+     * @param configuration the leader's latest configuration; other senders pass {@link VoterConfiguration#NONE}
+     */
+    record ReadReply(Read read, long identity, long lastIndex, VoterConfiguration configuration) implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.READ_REPLY;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            read.write(out);
+            configuration.writeFields(out.putLong(identity).putLong(lastIndex));
+        }
+    }
+
+    /**
+     * Starts or continues a state transfer.
+     *
+     * @param donor the process that is to send its snapshot
+     * @param isStart whether this is the first message of the transfer
+     * @param creditBytes the donor may send chunks until it has sent this many bytes in total
+     */
+    record Pull(long transfer, long donor, boolean isStart, long minIndex, long creditBytes) implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.PULL;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            out.putLong(transfer)
+                    .putLong(donor)
+                    .putBoolean(isStart)
+                    .putLong(minIndex)
+                    .putLong(creditBytes);
+        }
+    }
+
+    /** A part of a snapshot. Number 0 holds the {@code RaftLedger}, and the last chunk is empty. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    record Chunk(long transfer, int number, boolean isLast, byte[] bytes) implements RaftMessage {
+        /** Returns the credit that this chunk uses. */
+        public int sizeBytes() {
+            return Payload.OVERHEAD_BYTES + bytes.length;
+        }
+
+        @Override
+        public Type type() {
+            return Type.CHUNK;
+        }
+
+        @Override
+        public int expectedBytes() {
+            return bytes.length;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            out.putLong(transfer).putInt(number).putBoolean(isLast).putBytes(bytes);
+        }
+    }
+
+    /** Requests that the leader add or remove a voter, provided that the configuration still has this version. */
+    record ChangeVoters(int node, boolean isAddition, int version) implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.CHANGE_VOTERS;
+        }
+
+        @Override
+        public void write(Encoder out) {
+            out.putInt(node).putBoolean(isAddition).putInt(version);
+        }
+    }
+
+    /** Announces that the application accepts the loss of acknowledged commands (Z-11). */
+    record Continue() implements RaftMessage {
+        @Override
+        public Type type() {
+            return Type.CONTINUE;
+        }
+
+        @Override
+        public void write(Encoder out) {}
+    }
+
+    static RaftMessage read(Type type, Decoder in) {
+        return switch (type) {
+            case REPORT -> Report.read(in);
+            case VOTE_REQUEST -> VoteRequest.read(in);
+            case VOTE -> new Vote(in.getLong(), in.getLong(), in.getLong());
+            case REQUESTS -> new Requests(in.getList(Command::readFields));
+            case APPEND, CATCH_UP -> Append.read(in);
+            case ACK -> new Ack(in.getLong(), in.getLong());
+            case FETCH -> new Fetch(in.getLong(), in.getLong());
+            case TOO_OLD -> new TooOld(in.getLong(), in.getLong());
+            case READ -> new Read(in.getLong(), in.getLong());
+            case READ_REPLY ->
+                new ReadReply(
+                        new Read(in.getLong(), in.getLong()), in.getLong(), in.getLong(), VoterConfiguration.readFields(in));
+            case PULL -> new Pull(in.getLong(), in.getLong(), in.getBoolean(), in.getLong(), in.getLong());
+            case CHUNK -> new Chunk(in.getLong(), in.getInt(), in.getBoolean(), in.getBytes());
+            case CHANGE_VOTERS -> new ChangeVoters(in.getInt(), in.getBoolean(), in.getInt());
+            case CONTINUE -> new Continue();
+        };
+    }
+}

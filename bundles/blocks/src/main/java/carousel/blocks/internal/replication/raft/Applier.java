@@ -1,0 +1,163 @@
+package carousel.blocks.internal.replication.raft;
+
+import carousel.blocks.internal.replication.ChunkedSnapshots;
+import carousel.blocks.internal.replication.Machine;
+import carousel.blocks.internal.replication.ReplicaMember;
+import carousel.text.log.Futures;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls the state machine on its own thread. The protocol thread queues the calls and never waits for them. */
+final class Applier {
+    private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+
+    private final Machine machine;
+    private final Executor thread;
+    private final ReplicaHost host;
+
+    // Confined to the protocol thread.
+    private List<Runnable> batch = new ArrayList<>();
+    private long queuedIndex;
+
+    private volatile long appliedIndex;
+    private volatile boolean isAvailable;
+    private volatile boolean isStopped;
+
+    Applier(Machine machine, Executor thread, ReplicaHost host) {
+        this.machine = machine;
+        this.thread = thread;
+        this.host = host;
+    }
+
+    long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /** Returns whether the state machine has been told that the member is available. */
+    boolean isAvailable() {
+        return isAvailable;
+    }
+
+    /** Returns whether the state machine has yet to apply entries that it was given. */
+    boolean isBusy() {
+        return appliedIndex != queuedIndex;
+    }
+
+    /** Queues a task. It runs after all calls that were queued before it. */
+    void run(Runnable task) {
+        batch.add(task);
+    }
+
+    /** Queues a command, and completes the operation with its outcome if this member sent it. */
+    void apply(ReplicaMember sender, long stamp, byte[] command, @Nullable PendingOperation<byte[]> operation) {
+        run(() -> {
+            byte[] result;
+            try {
+                result = machine.apply(sender, stamp, ByteBuffer.wrap(command).asReadOnlyBuffer());
+            } catch (RuntimeException e) { // The state machine is deterministic, so all members get this exception.
+                LOG.error("The state machine threw an exception for a command from {}", sender.address(), e);
+                if (operation != null) {
+                    operation.fail(e);
+                }
+                return;
+            }
+            if (operation != null) {
+                operation.complete(result);
+            }
+        });
+    }
+
+    void membersChanged(List<ReplicaMember> members, long stamp) {
+        run(() -> machine.membersChanged(members, stamp));
+    }
+
+    void available(ReplicaMember self) {
+        run(() -> {
+            machine.available(self);
+            isAvailable = true;
+        });
+    }
+
+    void unavailable() {
+        run(this::reportUnavailable);
+    }
+
+    private void reportUnavailable() {
+        if (isAvailable) {
+            isAvailable = false;
+            machine.unavailable();
+        }
+    }
+
+    /** Queues a snapshot. One of the two handlers then runs on the state machine's thread. */
+    void snapshot(Consumer<ChunkedSnapshots.Snapshot> onSuccess, Consumer<Throwable> onFailure) {
+        run(() -> {
+            ChunkedSnapshots.Snapshot snapshot;
+            try {
+                snapshot = machine.snapshot();
+            } catch (RuntimeException | Error e) {
+                onFailure.accept(e);
+                return;
+            }
+            onSuccess.accept(snapshot);
+        });
+    }
+
+    /** Returns a restore whose methods must be called on the state machine's thread. */
+    ChunkedSnapshots.Restore newRestore() {
+        return new ChunkedSnapshots.Restore() {
+            private ChunkedSnapshots.@Nullable Restore started;
+
+            private ChunkedSnapshots.Restore started() {
+                if (started == null) {
+                    started = machine.restore();
+                }
+                return started;
+            }
+
+            @Override
+            public void addChunk(byte[] chunk) {
+                started().addChunk(chunk);
+            }
+
+            @Override
+            public void finish() {
+                started().finish();
+            }
+        };
+    }
+
+    /** Hands the queued calls to the state machine's thread. They bring it to the given index. */
+    void flush(long index) {
+        if (batch.isEmpty() && index == queuedIndex) {
+            return;
+        }
+        List<Runnable> tasks = batch;
+        batch = new ArrayList<>();
+        queuedIndex = index;
+        thread.execute(() -> {
+            try {
+                for (int i = 0; i < tasks.size() && !isStopped; i++) {
+                    tasks.get(i).run();
+                }
+                appliedIndex = index;
+            } catch (Throwable e) { // Code in other JVM languages can throw checked exceptions.
+                isStopped = true;
+                host.fail("state machine", e);
+            }
+        });
+    }
+
+    /** Skips the queued calls and reports the end of availability. */
+    void stop() {
+        isStopped = true;
+        batch = new ArrayList<>();
+        thread.execute(Futures.loggingFailure(LOG, "Stopping the state machine", this::reportUnavailable));
+    }
+}

@@ -1,0 +1,191 @@
+package carousel.blocks.internal.replication.raft;
+
+import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.replication.log.VoterConfiguration;
+import carousel.blocks.internal.replication.message.RaftMessage.Report;
+import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides from the members' reports whether this member may become the leader, and whose votes it needs. Reports can be
+ * out of date, so safety rests on the votes alone.
+ */
+final class Eligibility {
+    /**
+     * The conditions of one election.
+     *
+     * @param voters the identities whose votes count
+     * @param needed how many of them must vote
+     * @param first the configuration that the winner appends first, or null after an ordinary election
+     */
+    record Plan(List<Long> voters, int needed, @Nullable VoterConfiguration first) {
+        /** Returns a plan in which every seat of the new configuration must vote. */
+        static Plan unanimous(VoterConfiguration first) {
+            return new Plan(List.copyOf(first.seats().values()), first.seats().size(), first);
+        }
+    }
+
+    private final Consensus consensus;
+    private final RaftPeers peers;
+
+    /** Whether this member has ever met a member with state, or had state itself. */
+    private boolean hasSeenState;
+
+    private long highestStamp;
+
+    Eligibility(Consensus consensus) {
+        this.consensus = consensus;
+        peers = consensus.peers;
+    }
+
+    void reported(Peer peer) {
+        Report report = peer.report();
+        hasSeenState |= peer.hasState();
+        highestStamp = Math.max(
+                highestStamp,
+                Math.max(
+                        report.configuration().stampBase() + report.last().index(),
+                        report.inherited().index()));
+    }
+
+    boolean hasSeenState() {
+        return hasSeenState;
+    }
+
+    /** Returns the plan of an ordinary election (Z-3), or null if this member cannot win one. */
+    @Nullable
+    Plan election() {
+        VoterConfiguration latest = consensus.configuration();
+        // A voter whose removal is not committed may have the only log that can win, so it must be able to lead.
+        boolean isVoter = consensus.isSeatedIn(latest)
+                || (!consensus.isConfigurationCommitted()
+                        && consensus.isSeatedIn(consensus.log.configurationAt(consensus.log.configurationIndex() - 1)));
+        return isVoter && latest.lineage().equals(consensus.lineage()) && consensus.hasMajority()
+                ? new Plan(List.copyOf(latest.seats().values()), latest.majority(), null)
+                : null;
+    }
+
+    /** Returns the plan of a takeover by this member (Z-10), or null. */
+    @Nullable
+    Plan takeover() {
+        VoterConfiguration latest = consensus.configuration();
+        if (!consensus.isSeatedIn(latest) || !latest.lineage().equals(consensus.lineage())) {
+            return null;
+        }
+        VoterConfiguration next = afterTakeover(latest, consensus.isConfigurationCommitted());
+        return next == null ? null : Plan.unanimous(next);
+    }
+
+    /** Returns the configuration in which restarted members replace their predecessors, if that loses nothing. */
+    @Nullable
+    VoterConfiguration afterTakeover(VoterConfiguration latest, boolean isCommitted) {
+        Lineage lineage = latest.lineage();
+        List<Integer> replaced = peers.replacedSeats(latest, lineage);
+        int present = peers.presentSeats(latest, lineage).size();
+        if (!isCommitted
+                || latest.isChanging()
+                || present >= latest.majority()
+                || replaced.size() >= latest.majority()
+                || present + replaced.size() < latest.seats().size()) {
+            return null;
+        }
+        VoterConfiguration next = latest;
+        for (int node : replaced) {
+            List<Peer> successors = peers.matching(peer -> peer.node() == node
+                    && (peer.lineage().isNone() || peer.lineage().equals(lineage)));
+            if (successors.isEmpty()) {
+                return null;
+            }
+            next = next.withSeat(node, successors.get(0).identity());
+        }
+        return next;
+    }
+
+    /** Returns whether no member that is present has state, and that is known for all of them. */
+    boolean isGroupEmpty() {
+        return peers.haveAllReported() && peers.matching(Peer::hasState).isEmpty() && !consensus.hasState();
+    }
+
+    /** Returns whether all configured voters are present. No other member can then have a state that matters. */
+    boolean areAllVotersPresent() {
+        Voters configured = consensus.settings.voters();
+        return configured.count() > 0 && peers.countNodes(configured) >= configured.count();
+    }
+
+    /** Returns the seats that a founding by this member would fill. */
+    NavigableMap<Integer, Long> foundingSeats() {
+        Voters configured = consensus.settings.voters();
+        return seats(configured, peer -> peer.report().configured().equals(configured));
+    }
+
+    /** Returns the plan for founding a lineage (Z-9), or null. */
+    @Nullable
+    Plan founding(boolean isLossAccepted) {
+        Voters configured = consensus.settings.voters();
+        if (!configured.allows(consensus.address.nodeId())
+                || !peers.haveAllReported()
+                || !peers.matching(peer -> !peer.lineage().isNone()).isEmpty()
+                || (hasSeenState && !areAllVotersPresent() && !isLossAccepted)) {
+            return null;
+        }
+        NavigableMap<Integer, Long> seats = foundingSeats();
+        Lineage lineage = new Lineage(consensus.environment.uniqueNumber(), clockMillis());
+        return seats.size() < configured.majority()
+                ? null
+                : Plan.unanimous(new VoterConfiguration(lineage, newStampBase(), configured, seats, false, 0));
+    }
+
+    /** Returns the plan for a new generation that continues from this member's log (Z-11), or null. */
+    @Nullable
+    Plan continuation() {
+        VoterConfiguration latest = consensus.configuration();
+        if (latest.isNone() || !peers.haveAllReported()) {
+            return null;
+        }
+        Predicate<Peer> isRelated = peer -> !peer.lineage().isUnrelatedTo(latest.lineage());
+        long generation = clockMillis();
+        for (Peer peer : peers.matching(isRelated)) {
+            if (peer.report().last().isAfter(consensus.log.last())) {
+                return null;
+            }
+            generation = Math.max(generation, peer.lineage().generation() + 1);
+        }
+        NavigableMap<Integer, Long> seats = seats(latest.voters(), isRelated);
+        Lineage lineage = new Lineage(latest.lineage().origin(), generation);
+        return seats.size() < latest.majority()
+                ? null
+                : Plan.unanimous(
+                        new VoterConfiguration(lineage, newStampBase(), latest.voters(), seats, false, latest.version()));
+    }
+
+    /** Seats this member if it may vote, and one suitable member of each further node. */
+    private NavigableMap<Integer, Long> seats(Voters voters, Predicate<Peer> isSuitable) {
+        NavigableMap<Integer, Long> seats = new TreeMap<>();
+        if (voters.allows(consensus.address.nodeId())) {
+            seats.put(consensus.address.nodeId(), consensus.identity());
+        }
+        for (Peer peer : peers.matching(isSuitable)) {
+            if (voters.allows(peer.node()) && seats.size() < voters.count()) {
+                seats.putIfAbsent(peer.node(), peer.identity());
+            }
+        }
+        return seats;
+    }
+
+    private long clockMillis() {
+        long latest = consensus.environment.wallClockMillis();
+        for (Peer peer : peers.all()) {
+            latest = Math.max(latest, peer.report().clockMillis());
+        }
+        return latest;
+    }
+
+    private long newStampBase() {
+        return Stamps.newBase(clockMillis(), consensus.ringSequence, highestStamp);
+    }
+}

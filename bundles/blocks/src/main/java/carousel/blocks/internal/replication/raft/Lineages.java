@@ -1,0 +1,90 @@
+package carousel.blocks.internal.replication.raft;
+
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which lineage this member belongs to, and detects members of an unrelated one (Z-12). */
+final class Lineages {
+    private final Consensus consensus;
+    private final Eligibility candidacy;
+
+    Lineages(Consensus consensus, Eligibility candidacy) {
+        this.consensus = consensus;
+        this.candidacy = candidacy;
+    }
+
+    /** Returns the leader of another lineage that this member should join, or null. */
+    @Nullable
+    Peer leaderToJoin() {
+        Lineage own = consensus.lineage();
+        Peer best = null;
+        for (Peer peer : consensus.peers.matching(peer -> peer.report().isLeader())) {
+            if (peer.address().equals(consensus.address)) {
+                continue;
+            }
+            // A founding that never got beyond its first entry holds nothing worth keeping.
+            boolean isBetter = own.isNone()
+                    || peer.lineage().supersedes(own)
+                    || (peer.lineage().isUnrelatedTo(own) && peer.hasState() && isAbandoned());
+            if (isBetter && (best == null || isPreferred(peer.lineage(), best.lineage()))) {
+                best = peer;
+            }
+        }
+        return best;
+    }
+
+    private static boolean isPreferred(Lineage lineage, Lineage other) {
+        return lineage.isUnrelatedTo(other) ? lineage.isOlderThan(other) : lineage.supersedes(other);
+    }
+
+    /** Returns whether this member has no state and no member of its lineage could provide one. */
+    private boolean isAbandoned() {
+        return !consensus.hasState()
+                && consensus
+                        .peers
+                        .matching(peer -> peer.lineage().equals(consensus.lineage())
+                                && (peer.hasState() || peer.report().isLeader()))
+                        .isEmpty();
+    }
+
+    /** Returns whether this member should forget an interrupted founding, so that the group can be founded again. */
+    boolean shouldStartOver(boolean isLossAccepted) {
+        if (consensus.lineage().isNone() || !isAbandoned() || !candidacy.isGroupEmpty()) {
+            return false;
+        }
+        boolean canContinue = !consensus
+                .peers
+                .matching(peer -> peer.lineage().equals(consensus.lineage())
+                        && consensus.peers.hasMajority(peer.report().configuration(), peer.lineage()))
+                .isEmpty();
+        return !canContinue && !consensus.hasMajority() && (candidacy.areAllVotersPresent() || isLossAccepted);
+    }
+
+    private List<Peer> unrelated() {
+        return consensus.hasState()
+                ? consensus.peers.matching(peer -> peer.hasState()
+                        && !peer.address().equals(consensus.address)
+                        && peer.lineage().isUnrelatedTo(consensus.lineage()))
+                : List.of();
+    }
+
+    /** Returns whether an unrelated lineage is serving, and this one must not or cannot. */
+    boolean mustYield() {
+        return unrelated().stream()
+                .anyMatch(peer -> peer.report().isLeader()
+                        && (peer.lineage().isOlderThan(consensus.lineage()) || !consensus.hasMajority()));
+    }
+
+    /** Describes the members of unrelated lineages, or returns null if there are none. */
+    @Nullable
+    String describeConflict() {
+        List<Integer> nodes = unrelated().stream().map(Peer::node).distinct().toList();
+        return nodes.isEmpty()
+                ? null
+                : "The members on the nodes " + nodes + " have a state that was founded separately from this member's."
+                        + " The two states cannot be merged. Decide which one to keep, and restart the members of the"
+                        + " other one without their data.";
+    }
+}

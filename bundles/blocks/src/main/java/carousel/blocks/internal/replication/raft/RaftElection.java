@@ -1,0 +1,190 @@
+package carousel.blocks.internal.replication.raft;
+
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.replication.log.LogPosition;
+import carousel.blocks.internal.replication.log.VoterConfiguration;
+import carousel.blocks.internal.replication.message.RaftMessage.Vote;
+import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
+import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Votes (Z-3), and runs this member's campaigns. Membership changes start them, so a failover waits for no timer. */
+final class RaftElection {
+    /** How long a member leaves the election to another candidate, or waits for missing reports. */
+    private static final int WAIT_TICKS = Engine.TICKS_PER_SECOND;
+
+    private static final int MAX_WAIT_TICKS = 16 * Engine.TICKS_PER_SECOND;
+
+    /** How long the application's acceptance of a loss stays in effect. */
+    private static final int LOSS_ACCEPTED_TICKS = 2 * Engine.TICKS_PER_SECOND;
+
+    private record Campaign(long term, Eligibility.Plan plan, Set<Long> votes) {}
+
+    private final Consensus consensus;
+    private final Eligibility candidacy;
+    private @Nullable Campaign campaign;
+    private long lastCampaignTerm;
+
+    /** The ticks until this member may campaign, because an election is running. */
+    private int quietTicks;
+
+    /** Doubles with each election that times out, so that an election eventually succeeds on slow disks. */
+    private int timeoutTicks = WAIT_TICKS;
+
+    private int leaderlessTicks;
+    private int lossAcceptedTicks;
+
+    RaftElection(Consensus consensus, Eligibility candidacy) {
+        this.consensus = consensus;
+        this.candidacy = candidacy;
+    }
+
+    void membershipChanged() {
+        campaign = null;
+        quietTicks = 0;
+        leaderlessTicks = 0;
+    }
+
+    void leaderKnown() {
+        membershipChanged();
+        timeoutTicks = WAIT_TICKS;
+        lossAcceptedTicks = 0;
+    }
+
+    void acceptLoss() {
+        lossAcceptedTicks = LOSS_ACCEPTED_TICKS;
+        consensus.requestReview();
+    }
+
+    boolean isLossAccepted() {
+        return lossAcceptedTicks > 0;
+    }
+
+    boolean isWaiting() {
+        return quietTicks > 0 || lossAcceptedTicks > 0;
+    }
+
+    void tick() {
+        leaderlessTicks++;
+        lossAcceptedTicks = Math.max(0, lossAcceptedTicks - 1);
+        if (quietTicks > 0 && --quietTicks == 0) {
+            campaign = null;
+            timeoutTicks = Math.min(2 * timeoutTicks, MAX_WAIT_TICKS);
+        }
+    }
+
+    /** Gives up a campaign whose term was already taken when the request was still on its way. */
+    void reported(Peer peer) {
+        if (campaign != null && consensus.term() < campaign.term() && peer.term() >= campaign.term()) {
+            campaign = null;
+            quietTicks = 0;
+        }
+    }
+
+    /** Starts a campaign if this member can win it. Call this only while there is no working leader. */
+    void campaignIfPossible() {
+        if (quietTicks > 0 || consensus.isOverloaded() || consensus.disk.isWritingMetadata()) {
+            return;
+        }
+        Eligibility.Plan plan = plan();
+        if (plan == null || (leaderlessTicks < WAIT_TICKS && shouldWait(plan))) {
+            return;
+        }
+        // Each campaign has a term of its own, so that a late vote never counts for a request with other conditions.
+        long term = Math.max(consensus.term(), lastCampaignTerm);
+        for (Peer peer : consensus.peers.matching(peer -> !peer.lineage().isUnrelatedTo(consensus.lineage()))) {
+            term = Math.max(term, peer.term());
+        }
+        campaign = new Campaign(term + 1, plan, new HashSet<>());
+        lastCampaignTerm = term + 1;
+        quietTicks = timeoutTicks;
+        VoterConfiguration first = plan.first();
+        boolean isAfterLoss = first != null && first.lineage().supersedes(consensus.lineage());
+        consensus.send(new VoteRequest(
+                consensus.process, term + 1, consensus.log.last(), consensus.inherited, isAfterLoss, plan.voters()));
+    }
+
+    private Eligibility.@Nullable Plan plan() {
+        if (consensus.lineage().isNone()) {
+            return candidacy.founding(isLossAccepted());
+        }
+        Eligibility.Plan plan = candidacy.election();
+        if (plan == null) {
+            plan = candidacy.takeover();
+        }
+        boolean isElectable =
+                consensus.hasMajority() && consensus.configuration().lineage().equals(consensus.lineage());
+        return plan == null && isLossAccepted() && !isElectable ? candidacy.continuation() : plan;
+    }
+
+    /** Returns whether a missing report may come from a leader, or another voter has a better log. */
+    private boolean shouldWait(Eligibility.Plan plan) {
+        return !consensus.peers.haveReported(consensus.configuration().seats()::containsKey)
+                || !consensus
+                        .peers
+                        .matching(peer -> plan.voters().contains(peer.identity())
+                                && !peer.report().isOverloaded()
+                                && isBetter(peer.report().last(), peer.report().inherited()))
+                        .isEmpty();
+    }
+
+    private boolean isBetter(LogPosition last, LogPosition inherited) {
+        return consensus.lineage().isNone()
+                ? inherited.isAfter(consensus.inherited)
+                : last.isAfter(consensus.log.last());
+    }
+
+    void voteRequested(Lineage candidateLineage, VoteRequest request) {
+        Lineage own = consensus.lineage();
+        boolean isRelated = own.isNone()
+                || own.equals(candidateLineage)
+                || (request.isAfterLoss() && own.origin() == candidateLineage.origin());
+        if (!isRelated || request.term() <= consensus.term()) {
+            return;
+        }
+        boolean isOwn = request.process() == consensus.process;
+        boolean isUpToDate = !consensus.log.last().isAfter(request.last())
+                && !(candidateLineage.isNone() && consensus.inherited.isAfter(request.inherited()));
+        // The plan of a campaign is void if the candidate's log has changed since it sent the request.
+        boolean isGranted = isOwn ? consensus.log.last().equals(request.last()) : isUpToDate;
+        boolean isRunning = isOwn && isGranted && campaign != null && campaign.term() == request.term();
+        if (!isRunning && (campaign == null || campaign.term() <= request.term())) {
+            // Members that have voted wait for the candidate, so one that has given up must campaign again.
+            campaign = null;
+            quietTicks = isGranted && !isOwn ? timeoutTicks : 0;
+        }
+        long identity = consensus.identity();
+        consensus.enterTerm(request.term(), () -> {
+            if (isGranted && (isOwn || request.voters().contains(identity))) {
+                consensus.send(new Vote(request.process(), request.term(), identity));
+            }
+        });
+    }
+
+    /** Counts a vote. Returns the plan if this member has now won the election, and otherwise null. */
+    Eligibility.@Nullable Plan voted(Vote vote) {
+        Campaign running = campaign;
+        if (running == null || vote.candidate() != consensus.process || vote.term() != running.term()) {
+            return null;
+        }
+        running.votes().add(vote.identity());
+        Eligibility.Plan plan = running.plan();
+        // The candidate's own vote proves that its term is durable, so it never leads this term again.
+        if (consensus.term() != running.term()
+                || !running.votes().contains(consensus.identity())
+                || plan.voters().stream().filter(running.votes()::contains).count() < plan.needed()) {
+            return null;
+        }
+        campaign = null;
+        quietTicks = 0;
+        boolean isFoundingObsolete = consensus.lineage().isNone() && candidacy.founding(true) == null;
+        return isFoundingObsolete ? null : plan;
+    }
+
+    /** Gives up the campaign, because the log that it was based on has been discarded. */
+    void lineageChanged() {
+        campaign = null;
+    }
+}

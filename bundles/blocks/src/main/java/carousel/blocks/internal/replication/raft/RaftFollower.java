@@ -1,0 +1,142 @@
+package carousel.blocks.internal.replication.raft;
+
+import carousel.blocks.internal.replication.log.LogPosition;
+import carousel.blocks.internal.replication.log.Payload;
+import carousel.blocks.internal.replication.log.Payload.CommandReference;
+import carousel.blocks.internal.replication.log.RaftEntry;
+import carousel.blocks.internal.replication.message.RaftMessage.Append;
+import carousel.blocks.internal.replication.message.RaftMessage.Fetch;
+import carousel.blocks.internal.replication.message.RaftMessage.Report;
+
+/** Copies the leader's log (Z-4), and requests the entries that this member has missed. */
+final class RaftFollower {
+    private static final int FETCH_RETRY_TICKS = Engine.TICKS_PER_SECOND;
+
+    /** A leader that answers no request for this long, although the ring works, is replaced. */
+    private static final int SUSPICION_TICKS = 5 * Engine.TICKS_PER_SECOND;
+
+    private final Consensus consensus;
+
+    /** The highest index that the leader is known to have, or -1 if nothing is known. */
+    private long leaderLastIndex = -1;
+
+    private boolean isCaughtUp;
+    private boolean isProbeDue;
+    private boolean isFetching;
+    private int unansweredTicks;
+    private long commitIndexAtTick;
+
+    RaftFollower(Consensus consensus) {
+        this.consensus = consensus;
+    }
+
+    void termChanged() {
+        leaderLastIndex = -1;
+        isCaughtUp = false;
+        isFetching = false;
+        unansweredTicks = 0;
+    }
+
+    boolean isCaughtUp() {
+        return isCaughtUp;
+    }
+
+    boolean suspectsLeader() {
+        return unansweredTicks >= SUSPICION_TICKS;
+    }
+
+    /** Requests the leader's position, because messages may have been lost. */
+    void probe() {
+        isProbeDue = true;
+    }
+
+    void leaderReported(Report report) {
+        leaderLastIndex = Math.max(leaderLastIndex, report.last().index());
+        consensus.commit(Math.min(report.commitIndex(), consensus.matchedIndex()));
+        consensus.repeatAck();
+        isFetching = false;
+        unansweredTicks = 0;
+    }
+
+    /** Records that the leader no longer has the entries that this member needs. */
+    void fellBehind() {
+        isFetching = false;
+        unansweredTicks = 0;
+        setCaughtUp(false);
+    }
+
+    private void setCaughtUp(boolean now) {
+        if (isCaughtUp != now) {
+            isCaughtUp = now;
+            consensus.requestReview();
+        }
+    }
+
+    void appended(Append append, boolean isReceivingSnapshot) {
+        leaderLastIndex = Math.max(leaderLastIndex, append.lastIndex());
+        if (append.recipient() != 0) {
+            unansweredTicks = 0; // The leader is alive, even if it is serving another member first.
+            isFetching &= append.recipient() != consensus.process || !append.isLast();
+        }
+        LogPosition previous = append.previous();
+        boolean isAccepted = !isReceivingSnapshot
+                && !consensus.isOverloaded()
+                && (previous.index() <= consensus.matchedIndex() || consensus.log.contains(previous));
+        if (isAccepted) {
+            consensus.matched(previous.index());
+        }
+        long index = previous.index();
+        for (RaftEntry sent : append.entries()) {
+            // Resolve every reference, so that the cache releases the commands of rejected entries too.
+            Payload payload =
+                    sent.payload() instanceof CommandReference id ? consensus.requests.take(id) : sent.payload();
+            index++;
+            if (isAccepted && payload != null && index == consensus.matchedIndex() + 1) {
+                accept(index, new RaftEntry(sent.term(), payload));
+            }
+        }
+        consensus.commit(Math.min(append.commitIndex(), consensus.matchedIndex()));
+    }
+
+    private void accept(long index, RaftEntry entry) {
+        if (consensus.log.contains(new LogPosition(entry.term(), index))) {
+            consensus.matched(index);
+            return;
+        }
+        if (index <= consensus.log.lastIndex()) {
+            consensus.truncate(index);
+        }
+        consensus.append(entry);
+    }
+
+    /** Requests missing entries. Call this only while there is a leader and no snapshot is being received. */
+    void flush() {
+        if (consensus.isOverloaded()) {
+            fellBehind();
+            return;
+        }
+        boolean isBehind = consensus.matchedIndex() < leaderLastIndex;
+        if (!isBehind && leaderLastIndex >= 0) {
+            setCaughtUp(true);
+        }
+        if ((isBehind || isProbeDue) && !isFetching) {
+            isFetching = true;
+            isProbeDue = false;
+            consensus.send(new Fetch(consensus.process, consensus.matchedIndex()));
+        }
+    }
+
+    boolean isWaiting() {
+        return isFetching || consensus.commitIndex() < Math.max(leaderLastIndex, consensus.matchedIndex());
+    }
+
+    void tick() {
+        if (isFetching && ++unansweredTicks % FETCH_RETRY_TICKS == 0) {
+            isFetching = false;
+            probe();
+        } else if (!isFetching && isWaiting() && consensus.commitIndex() == commitIndexAtTick) {
+            probe();
+        }
+        commitIndexAtTick = consensus.commitIndex();
+    }
+}

@@ -1,0 +1,129 @@
+package carousel.blocks.internal.replication.raft;
+
+import carousel.blocks.internal.replication.ReplicaMember;
+import carousel.blocks.internal.replication.ReplicaStatus;
+import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.log.VoterConfiguration;
+import carousel.text.log.Futures;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes a member's status readable from any thread, and logs its changes. */
+final class ReplicaStatusPublisher {
+    private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
+
+    private final Consensus consensus;
+    private final String group;
+    private volatile ReplicaStatus published = new ReplicaStatus(
+            State.JOINING, ReplicaDiagnosis.STARTING.reason(), null, null, List.of(), List.of(), 0, 0, 0, 0, 0, 0);
+    private volatile long commitIndex;
+    private volatile long logBytes;
+    private boolean hasBeenAvailable;
+
+    ReplicaStatusPublisher(Consensus consensus) {
+        this.consensus = consensus;
+        group = consensus.settings.group();
+    }
+
+    State state() {
+        return published.state();
+    }
+
+    ReplicaStatus status(int pendingOperations) {
+        ReplicaStatus status = published;
+        return new ReplicaStatus(
+                status.state(),
+                status.reason(),
+                status.conflict(),
+                status.self(),
+                status.voters(),
+                status.presentVoters(),
+                status.leader(),
+                status.term(),
+                commitIndex,
+                consensus.applier.appliedIndex(),
+                pendingOperations,
+                logBytes);
+    }
+
+    void updateCounters() {
+        commitIndex = consensus.commitIndex();
+        logBytes = consensus.log.bytesAfter(0);
+    }
+
+    void publish(ReplicaDiagnosis diagnosis, @Nullable String conflict, @Nullable ReplicaMember self, int leader) {
+        VoterConfiguration configuration = consensus.configuration();
+        List<Integer> voters = configuration.isNone()
+                ? consensus.settings.voters().nodes()
+                : configuration.voters().nodes();
+        ReplicaStatus before = published;
+        ReplicaStatus after = new ReplicaStatus(
+                diagnosis.state(),
+                diagnosis.reason(),
+                conflict,
+                self,
+                voters.isEmpty() ? List.copyOf(configuration.seats().keySet()) : voters,
+                consensus.peers.presentSeats(configuration, consensus.lineage()),
+                leader,
+                consensus.term(),
+                0,
+                0,
+                0,
+                0);
+        published = after;
+        log(before, after);
+        if (!summary(before).equals(summary(after))) {
+            Futures.loggingFailure(
+                            LOG,
+                            "The status listener",
+                            () -> consensus.settings.statusListener().accept(status(0)))
+                    .run();
+        }
+    }
+
+    private static List<Object> summary(ReplicaStatus status) {
+        return List.of(
+                status.state(),
+                status.reason(),
+                String.valueOf(status.conflict()),
+                status.voters(),
+                status.presentVoters());
+    }
+
+    private void log(ReplicaStatus before, ReplicaStatus after) {
+        if (after.conflict() != null && !after.conflict().equals(before.conflict())) {
+            LOG.error("Group {}: {}", group, after.conflict());
+        }
+        if (before.state() == State.AVAILABLE
+                && after.state() == State.AVAILABLE
+                && !before.voters().equals(after.voters())) {
+            LOG.info("Group {}: the voters are now {}", group, after.voters());
+        }
+        if (after.state() == before.state()) {
+            return;
+        }
+        if (after.state() == State.AVAILABLE) {
+            hasBeenAvailable = true;
+            LOG.info("Group {} is available, with the voters {}", group, after.voters());
+        } else if (after.state() == State.STATE_LOST) {
+            LOG.error("Group {}: {}", group, after.reason());
+        } else if (after.state() == State.NO_MAJORITY && hasBeenAvailable) {
+            LOG.warn("Group {}: {}", group, after.reason());
+        } else {
+            LOG.debug("Group {}: {}", group, after.reason());
+        }
+    }
+
+    void overloadChanged(boolean isOverloaded) {
+        if (isOverloaded && hasBeenAvailable) {
+            LOG.warn(
+                    "Group {}: more than {} bytes of commands wait for this member's {}. It accepts no more until"
+                            + " that has caught up. The other members continue.",
+                    group,
+                    consensus.limits.backlogBytes(),
+                    consensus.disk.syncedIndex() < consensus.applier.appliedIndex() ? "disk" : "state machine");
+        }
+    }
+}

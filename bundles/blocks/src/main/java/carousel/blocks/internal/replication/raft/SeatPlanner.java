@@ -1,0 +1,103 @@
+package carousel.blocks.internal.replication.raft;
+
+import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.replication.log.VoterConfiguration;
+import carousel.blocks.internal.replication.message.RaftMessage.ChangeVoters;
+import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the leader's next configuration: it seats members that have caught up, and adds and removes voters (Z-8). */
+final class SeatPlanner {
+    /** A request expires unless its sender repeats it, so that a change does not happen long after its timeout. */
+    private static final int REQUEST_TICKS = 2 * Engine.TICKS_PER_SECOND;
+
+    private final Consensus consensus;
+
+    /** The requested changes with their remaining ticks. */
+    private final Map<ChangeVoters, Integer> requests = new LinkedHashMap<>();
+
+    SeatPlanner(Consensus consensus) {
+        this.consensus = consensus;
+    }
+
+    /** Returns whether the configuration has a seat for a member that the member does not hold yet. */
+    static boolean offersSeat(Consensus consensus, VoterConfiguration configuration, int node, Voters configured) {
+        List<Integer> present = consensus.peers.presentSeats(configuration, consensus.lineage());
+        if (present.contains(node)) {
+            return false;
+        }
+        Voters voters = configuration.voters();
+        return voters.nodes().isEmpty()
+                ? configured.count() > 0 && present.size() < voters.count()
+                : voters.allows(node);
+    }
+
+    void request(ChangeVoters change) {
+        requests.put(change, REQUEST_TICKS);
+    }
+
+    boolean hasRequests() {
+        return !requests.isEmpty();
+    }
+
+    void tick() {
+        requests.replaceAll((change, ticks) -> ticks - 1);
+        requests.values().removeIf(ticks -> ticks <= 0);
+    }
+
+    /** Returns the configuration to append next, or null if the current one is right. */
+    @Nullable
+    VoterConfiguration next() {
+        VoterConfiguration current = consensus.configuration();
+        List<Peer> caughtUp = consensus.peers.matching(peer -> peer.lineage().equals(consensus.lineage())
+                && peer.term() == consensus.term()
+                && peer.report().isCaughtUp());
+        for (Peer peer : caughtUp) {
+            if ((current.voters().nodes().isEmpty() || current.voters().allows(peer.node()))
+                    && offersSeat(consensus, current, peer.node(), peer.report().configured())
+                    && consensus.peers.haveReported(current.seats()::containsKey)) {
+                return seat(current, peer);
+            }
+        }
+        requests.keySet().removeIf(change -> change.version() != current.version());
+        for (ChangeVoters change : requests.keySet()) {
+            VoterConfiguration changed = apply(current, change, caughtUp);
+            if (changed != null && consensus.peers.hasMajority(changed, consensus.lineage())) {
+                return current.isChanging() ? changed : current.withChanging(true);
+            }
+        }
+        return current.isChanging() ? current.withChanging(false) : null;
+    }
+
+    /** Returns the next step toward seating a member. Replacing a holder in one step would allow two majorities. */
+    private VoterConfiguration seat(VoterConfiguration current, Peer peer) {
+        if (current.seats().containsKey(peer.node())) {
+            return current.withVacantSeat(peer.node()).withChanging(true);
+        }
+        if (current.seats().size() == current.voters().count()) {
+            List<Integer> absent = new ArrayList<>(current.seats().keySet());
+            absent.removeAll(consensus.peers.presentSeats(current, consensus.lineage()));
+            return current.withVacantSeat(absent.get(0)).withChanging(true);
+        }
+        return current.isChanging() ? current.withSeat(peer.node(), peer.identity()) : current.withChanging(true);
+    }
+
+    private static @Nullable VoterConfiguration apply(VoterConfiguration current, ChangeVoters change, List<Peer> caughtUp) {
+        List<Integer> nodes = current.voters().nodes();
+        if (nodes.isEmpty() || nodes.contains(change.node()) == change.isAddition()) {
+            return null;
+        }
+        if (!change.isAddition()) {
+            return current.withoutVoter(change.node());
+        }
+        return caughtUp.stream()
+                .filter(peer -> peer.node() == change.node())
+                .findFirst()
+                .map(peer -> current.withVoter(peer.node(), peer.identity()))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,167 @@
+package carousel.blocks.internal.replication.raft;
+
+import carousel.blocks.internal.replication.ChunkedSnapshots;
+import carousel.blocks.internal.replication.log.RaftLedger;
+import carousel.blocks.internal.replication.message.RaftMessage;
+import carousel.blocks.internal.replication.message.RaftMessage.Chunk;
+import carousel.blocks.internal.replication.message.RaftMessage.Pull;
+import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Obtains a snapshot from another member. Only one window of chunks is in memory at a time. */
+final class SnapshotReceiver {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
+    private static final int MIN_TIMEOUT_TICKS = 2 * Engine.TICKS_PER_SECOND;
+    private static final int MAX_TIMEOUT_TICKS = 30 * Engine.TICKS_PER_SECOND;
+
+    private static final class Transfer {
+        final long id;
+        final Peer donor;
+        final long minIndex;
+        final ChunkedSnapshots.Restore restore;
+        final StoreWriter.Draft draft;
+
+        @Nullable
+        RaftLedger ledger;
+
+        int nextNumber;
+        long receivedBytes;
+        long restoredBytes;
+        long storedBytes;
+        long creditBytes;
+        int idleTicks;
+
+        Transfer(Consensus consensus, Peer donor, long minIndex) {
+            this.donor = donor;
+            this.minIndex = minIndex;
+            id = consensus.environment.uniqueNumber();
+            restore = consensus.applier.newRestore();
+            draft = consensus.disk.newDraft();
+        }
+
+        long consumedBytes() {
+            return Math.min(restoredBytes, storedBytes);
+        }
+    }
+
+    private final Consensus consensus;
+    private @Nullable Transfer transfer;
+    private int attempts;
+
+    /** Doubles with each silent donor, because a large state can take long to capture. */
+    private int timeoutTicks = MIN_TIMEOUT_TICKS;
+
+    SnapshotReceiver(Consensus consensus) {
+        this.consensus = consensus;
+    }
+
+    boolean isReceiving() {
+        return transfer != null;
+    }
+
+    /** Requests a snapshot. Donors take turns, so that one whose state machine is blocked or fails is skipped. */
+    void start(long minIndex) {
+        if (transfer != null || consensus.commitIndex() >= minIndex) {
+            return;
+        }
+        List<Peer> donors = consensus.peers.matching(peer -> peer.lineage().equals(consensus.lineage())
+                && peer.report().isCaughtUp()
+                && peer.report().process() != consensus.process);
+        // Followers come first, because chunks would delay the leader's entries. Among them, voters come first.
+        donors.sort(Comparator.comparing(
+                        (Peer peer) -> !peer.report().configuration().isSeated(peer.node(), peer.identity()))
+                .thenComparing(peer -> peer.report().isLeader()));
+        if (!donors.isEmpty()) {
+            Transfer started = new Transfer(consensus, donors.get(attempts++ % donors.size()), minIndex);
+            transfer = started;
+            LOG.info("Group {}: requesting the state from {}", consensus.settings.group(), started.donor.address());
+            consensus.requestReview();
+        }
+    }
+
+    void received(Chunk chunk) {
+        Transfer running = transfer;
+        if (running == null || chunk.transfer() != running.id || chunk.number() < running.nextNumber) {
+            return;
+        }
+        if (chunk.number() > running.nextNumber++) {
+            cancel();
+            return;
+        }
+        running.idleTicks = 0;
+        if (chunk.isLast()) {
+            finish(running, Objects.requireNonNull(running.ledger));
+            return;
+        }
+        long bytes = running.receivedBytes + chunk.sizeBytes();
+        running.receivedBytes = bytes;
+        if (chunk.number() == 0) {
+            running.ledger = RaftLedger.decode(chunk.bytes());
+        } else {
+            consensus.applier.run(() -> running.restore.addChunk(chunk.bytes()));
+        }
+        consensus.applier.run(() -> consensus.host.post(() -> running.restoredBytes = bytes));
+        consensus.disk.write(running.draft, chunk.bytes(), () -> running.storedBytes = bytes);
+    }
+
+    private void finish(Transfer finished, RaftLedger ledger) {
+        attempts = 0;
+        timeoutTicks = MIN_TIMEOUT_TICKS;
+        if (ledger.index() <= consensus.commitIndex() || consensus.log.contains(ledger.position())) {
+            // Later entries may have been acknowledged, so a log that has reached the snapshot must stay.
+            cancel();
+            consensus.matched(ledger.index());
+            consensus.commit(ledger.index());
+            return;
+        }
+        transfer = null;
+        consensus.install(ledger, finished.draft, finished.restore);
+        LOG.info("Group {}: received the state, {} bytes", consensus.settings.group(), finished.receivedBytes);
+    }
+
+    /** Allows the donor to send as much as the state machine and the disk have consumed. */
+    void flush() {
+        Transfer running = transfer;
+        if (running == null) {
+            return;
+        }
+        long creditBytes = running.consumedBytes() + 2 * consensus.limits.windowBytes();
+        if (creditBytes > running.creditBytes && consensus.outbox.undelivered(RaftMessage.Type.PULL) == 0) {
+            boolean isStart = running.creditBytes == 0;
+            running.creditBytes = creditBytes;
+            consensus.send(
+                    new Pull(running.id, running.donor.report().process(), isStart, running.minIndex, creditBytes));
+        }
+    }
+
+    void membershipChanged() {
+        if (transfer != null && consensus.peers.get(transfer.donor.address()) == null) {
+            cancel();
+        }
+    }
+
+    void cancel() {
+        if (transfer != null) {
+            consensus.disk.discard(transfer.draft);
+            transfer = null;
+            consensus.requestReview();
+        }
+    }
+
+    void tick() {
+        Transfer running = transfer;
+        if (running != null && running.consumedBytes() == running.receivedBytes && ++running.idleTicks > timeoutTicks) {
+            LOG.warn(
+                    "Group {}: {} does not send its state. Trying the next member.",
+                    consensus.settings.group(),
+                    running.donor.address());
+            timeoutTicks = Math.min(2 * timeoutTicks, MAX_TIMEOUT_TICKS);
+            cancel();
+        }
+    }
+}

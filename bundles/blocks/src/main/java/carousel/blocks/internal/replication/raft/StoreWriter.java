@@ -1,0 +1,394 @@
+package carousel.blocks.internal.replication.raft;
+
+import carousel.blocks.internal.replication.ChunkedSnapshots;
+import carousel.blocks.internal.replication.Environment;
+import carousel.blocks.internal.replication.ReplicaSettings;
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.replication.log.LogPosition;
+import carousel.blocks.internal.replication.log.RaftEntry;
+import carousel.blocks.internal.replication.log.RaftLedger;
+import carousel.blocks.internal.replication.log.RaftLog;
+import carousel.blocks.internal.storage.ReplicaStore;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a member's state to its {@link ReplicaStore} in the background. All changes reach the store in the order in which the
+ * protocol thread requests them. Without a store, every request completes immediately.
+ */
+final class StoreWriter {
+    /** The version of the encoding of metadata, entries and the ledger. */
+    private static final int FORMAT = 1;
+
+    /** The durable values that are not in the log. */
+    record Metadata(long identity, long term, Lineage lineage) {
+        private byte[] encode() {
+            Encoder out = new Encoder(64).putByte(FORMAT).putLong(identity).putLong(term);
+            lineage.write(out);
+            return out.toArray();
+        }
+
+        private static Metadata decode(byte[] bytes) throws IOException {
+            Decoder in = new Decoder(bytes);
+            int format = in.getByte();
+            if (format != FORMAT) {
+                throw new IOException("The stored state has format " + format + ", expected " + FORMAT
+                        + ". Run the release that wrote it.");
+            }
+            return new Metadata(in.getLong(), in.getLong(), Lineage.read(in));
+        }
+    }
+
+    /**
+     * What a member finds at its start.
+     *
+     * @param commitIndex an index that was committed when the entries were written
+     */
+    record Loaded(
+            @Nullable Metadata metadata, RaftLedger ledger, long snapshotBytes, List<RaftEntry> entries, long commitIndex) {}
+
+    /** A snapshot that is being written. */
+    static final class Draft {
+        private ReplicaStore.@Nullable SnapshotWriter writer;
+        private long sizeBytes;
+
+        private void write(byte[] chunk) throws IOException {
+            Objects.requireNonNull(writer).write(chunk);
+            sizeBytes += chunk.length;
+        }
+    }
+
+    private interface Job {
+        void run(ReplicaStore store) throws IOException;
+    }
+
+    private final @Nullable ReplicaStore store;
+    private final ReplicaHost host;
+    private final RaftLog log;
+    private final MemoryLimits limits;
+    private final Executor thread;
+    private final Executor snapshotThread;
+    private volatile boolean isStopped;
+    private volatile long snapshotBytes;
+
+    // Confined to the disk thread.
+    private final Set<ReplicaStore.SnapshotWriter> writers = new LinkedHashSet<>();
+    private boolean hasUnsyncedEntries;
+
+    /** Held while the store is read at the start, so that it is not closed in the meantime. */
+    private final Object loading = new Object();
+
+    // Confined to the protocol thread.
+    private long writtenIndex;
+    private long syncedIndex;
+    private boolean isSyncing;
+    private int pendingMetadata;
+    private long snapshotIndex;
+    private long bytesSinceSnapshot;
+    private boolean isCompacting;
+    private int clearCount;
+
+    StoreWriter(ReplicaSettings settings, Environment environment, ReplicaHost host, RaftLog log, MemoryLimits limits) {
+        this.store = settings.store();
+        this.host = host;
+        this.log = log;
+        this.limits = limits;
+        thread = environment.newSerialExecutor("disk-" + settings.group());
+        snapshotThread = environment.newSerialExecutor("snapshot-" + settings.group());
+    }
+
+    private void submit(Executor executor, Job job) {
+        ReplicaStore target = store;
+        if (target != null) {
+            executor.execute(() -> run(target, job));
+        }
+    }
+
+    private void run(ReplicaStore target, Job job) {
+        try {
+            if (!isStopped) {
+                job.run(target);
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            isStopped = true; // After a failed write, no later write may be reported as durable.
+            host.fail("data directory", e);
+        }
+    }
+
+    /** Runs a job on the disk thread, and then a task on the protocol thread. */
+    private void submit(Job job, Runnable then) {
+        if (store == null) {
+            then.run();
+            return;
+        }
+        submit(thread, target -> {
+            job.run(target);
+            host.post(then);
+        });
+    }
+
+    /** Reads the store on the state machine's thread, and passes the result to a handler on the protocol thread. */
+    void load(Applier applier, Consumer<Loaded> handler) {
+        if (store == null) {
+            handler.accept(new Loaded(null, new RaftLedger(LogPosition.NONE), 0, List.of(), 0));
+            return;
+        }
+        submit(applier::run, target -> {
+            synchronized (loading) {
+                if (!isStopped) {
+                    Loaded loaded = read(target, applier.newRestore());
+                    host.post(() -> {
+                        snapshotIndex = loaded.ledger().index();
+                        snapshotBytes = loaded.snapshotBytes();
+                        writtenIndex = snapshotIndex + loaded.entries().size();
+                        syncedIndex = writtenIndex;
+                        loaded.entries()
+                                .forEach(entry ->
+                                        bytesSinceSnapshot += entry.payload().sizeBytes());
+                        handler.accept(loaded);
+                    });
+                }
+            }
+        });
+    }
+
+    private static Loaded read(ReplicaStore store, ChunkedSnapshots.Restore restore) throws IOException {
+        ReplicaStore.Contents contents = store.open();
+        byte[] metadataBytes = contents.metadata();
+        Metadata metadata = metadataBytes == null ? null : Metadata.decode(metadataBytes);
+        RaftLedger ledger = new RaftLedger(LogPosition.NONE);
+        long sizeBytes = 0;
+        if (contents.snapshotIndex() > 0) {
+            try (ReplicaStore.SnapshotReader reader = store.readSnapshot()) {
+                ledger = RaftLedger.decode(Objects.requireNonNull(reader.read(), "The snapshot is empty."));
+                for (byte[] chunk = reader.read(); chunk != null; chunk = reader.read()) {
+                    sizeBytes += chunk.length;
+                    restore.addChunk(chunk);
+                }
+            }
+            restore.finish();
+        }
+        List<RaftEntry> entries = new ArrayList<>();
+        long commitIndex = ledger.index();
+        for (byte[] bytes : contents.entries()) {
+            Decoder in = new Decoder(bytes);
+            commitIndex = Math.max(commitIndex, in.getLong());
+            entries.add(RaftEntry.read(in));
+        }
+        return new Loaded(metadata, ledger, sizeBytes, entries, commitIndex);
+    }
+
+    /** Stores the metadata. The task runs when it is durable. */
+    void writeMetadata(Metadata metadata, Runnable then) {
+        pendingMetadata++;
+        submit(target -> target.writeMetadata(metadata.encode()), () -> {
+            pendingMetadata--;
+            then.run();
+        });
+    }
+
+    boolean isWritingMetadata() {
+        return pendingMetadata > 0;
+    }
+
+    /** Returns the index up to which the log no longer waits for the disk. */
+    long syncedIndex() {
+        return store == null ? log.lastIndex() : syncedIndex;
+    }
+
+    boolean isSyncing() {
+        return isSyncing;
+    }
+
+    /**
+     * Writes the new entries, and runs a task when the whole log is durable. Entries that arrive in the meantime share
+     * the next call (group commit).
+     */
+    void sync(long commitIndex, Runnable then) {
+        Job append = takeNewEntries(commitIndex);
+        long index = writtenIndex;
+        isSyncing = true;
+        submit(
+                target -> {
+                    append.run(target);
+                    if (hasUnsyncedEntries) {
+                        target.sync();
+                        hasUnsyncedEntries = false;
+                    }
+                },
+                () -> {
+                    isSyncing = false;
+                    syncedIndex = Math.min(index, writtenIndex);
+                    then.run();
+                });
+    }
+
+    /** Writes the new entries now, so that they precede the next request. */
+    void write(long commitIndex) {
+        submit(thread, takeNewEntries(commitIndex));
+    }
+
+    private Job takeNewEntries(long commitIndex) {
+        long firstIndex = writtenIndex + 1;
+        List<RaftEntry> entries = new ArrayList<>();
+        for (long index = firstIndex; store != null && index <= log.lastIndex(); index++) {
+            entries.add(log.get(index));
+        }
+        bytesSinceSnapshot += log.bytesAfter(writtenIndex);
+        writtenIndex = log.lastIndex();
+        return target -> {
+            if (!entries.isEmpty()) {
+                target.append(firstIndex, encode(firstIndex, entries, commitIndex));
+                hasUnsyncedEntries = true;
+            }
+        };
+    }
+
+    private static List<byte[]> encode(long firstIndex, List<RaftEntry> entries, long commitIndex) {
+        List<byte[]> encoded = new ArrayList<>(entries.size());
+        for (RaftEntry entry : entries) {
+            // A crash can cut off the later entries, so an entry states nothing about them.
+            Encoder out = new Encoder(entry.payload().sizeBytes())
+                    .putLong(Math.min(commitIndex, firstIndex + encoded.size()));
+            entry.write(out);
+            encoded.add(out.toArray());
+        }
+        return encoded;
+    }
+
+    void truncate(long firstIndex) {
+        if (firstIndex <= writtenIndex) {
+            writtenIndex = firstIndex - 1;
+            syncedIndex = Math.min(syncedIndex, writtenIndex);
+            submit(thread, target -> target.truncate(firstIndex));
+        }
+    }
+
+    /** Removes everything. The caller writes new metadata next. */
+    void clear() {
+        writtenIndex = 0;
+        syncedIndex = 0;
+        snapshotIndex = 0;
+        bytesSinceSnapshot = 0;
+        clearCount++;
+        submit(thread, ReplicaStore::clear);
+    }
+
+    Draft newDraft() {
+        Draft draft = new Draft();
+        submit(thread, target -> open(target, draft));
+        return draft;
+    }
+
+    private void open(ReplicaStore target, Draft draft) throws IOException {
+        ReplicaStore.SnapshotWriter writer = target.writeSnapshot();
+        draft.writer = writer;
+        writers.add(writer);
+    }
+
+    /** Adds a received chunk to a snapshot. The task runs when the chunk no longer occupies memory. */
+    void write(Draft draft, byte[] chunk, Runnable then) {
+        submit(target -> draft.write(chunk), then);
+    }
+
+    void discard(Draft draft) {
+        submit(thread, target -> close(draft));
+    }
+
+    private void close(Draft draft) throws IOException {
+        ReplicaStore.SnapshotWriter writer = Objects.requireNonNull(draft.writer);
+        writers.remove(writer);
+        writer.close();
+    }
+
+    /** Replaces the whole log with a received snapshot. */
+    void install(Draft draft, long index) {
+        truncate(index + 1);
+        writtenIndex = index;
+        bytesSinceSnapshot = 0;
+        commit(draft, index);
+    }
+
+    private void commit(Draft draft, long index) {
+        snapshotIndex = index;
+        submit(thread, target -> {
+            Objects.requireNonNull(draft.writer).commit(index);
+            snapshotBytes = draft.sizeBytes;
+            close(draft);
+        });
+    }
+
+    /** Writes a snapshot in the background if the log has grown enough, so that the store can drop old entries. */
+    void compactIfDue(RaftLedger ledger, Applier applier) {
+        long index = ledger.index();
+        if (store == null
+                || isCompacting
+                || index <= snapshotIndex
+                || bytesSinceSnapshot < limits.logBytesPerSnapshot(snapshotBytes)) {
+            return;
+        }
+        isCompacting = true;
+        write(index); // The store's log must reach the snapshot, so that the entries after it are consecutive.
+        bytesSinceSnapshot = log.bytesAfter(index);
+        byte[] header = ledger.encode();
+        int clearCountAtStart = clearCount;
+        Draft draft = new Draft();
+        Runnable finish = () -> {
+            isCompacting = false;
+            if (clearCount == clearCountAtStart && index > snapshotIndex) {
+                commit(draft, index);
+            } else {
+                discard(draft);
+            }
+        };
+        applier.snapshot(
+                snapshot -> submit(thread, target -> {
+                    open(target, draft);
+                    submit(snapshotThread, unused -> writeAll(draft, header, snapshot, finish));
+                }),
+                failure -> host.fail("state machine", failure));
+    }
+
+    private void writeAll(Draft draft, byte[] header, ChunkedSnapshots.Snapshot snapshot, Runnable then) throws IOException {
+        for (byte[] chunk = header; chunk != null; chunk = snapshot.nextChunk()) {
+            if (isStopped) {
+                return;
+            }
+            draft.write(chunk);
+        }
+        Objects.requireNonNull(draft.writer).sync();
+        host.post(then);
+    }
+
+    /** Skips the queued requests, closes the store and then runs a task on any thread. */
+    void close(Runnable then) {
+        isStopped = true;
+        ReplicaStore target = store;
+        if (target == null) {
+            then.run();
+            return;
+        }
+        snapshotThread.execute(() -> thread.execute(() -> {
+            synchronized (loading) {
+                try (target) {
+                    for (ReplicaStore.SnapshotWriter writer : writers) {
+                        writer.close();
+                    }
+                } catch (IOException | RuntimeException e) {
+                    LoggerFactory.getLogger(StoreWriter.class).warn("Closing the data directory failed", e);
+                }
+            }
+            then.run();
+        }));
+    }
+}

@@ -1,0 +1,358 @@
+package carousel.blocks.internal.replication.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.blocks.SimulatedDisk;
+import carousel.blocks.internal.replication.Replica;
+import carousel.blocks.internal.replication.ReplicaSettings;
+import carousel.blocks.internal.replication.ReplicaStatus;
+import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.ReplicationException;
+import carousel.blocks.internal.replication.ReplicationException.Kind;
+import carousel.blocks.internal.replication.Voters;
+import carousel.text.wire.Decoder;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One seeded run with combined faults: partitions with gaps in the last messages, lost messages, power loss, lost,
+ * failing and stalled disks, blocked and failing state machines, and changes of the voters.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // The callbacks record the results.
+final class FaultSimulation {
+    private static final int ROUNDS = 60;
+
+    /** How often each kind of event occurred, so that a test can tell that the runs reach the rare paths. */
+    final Map<String, Integer> counts = new TreeMap<>();
+
+    private final SimulatedCluster cluster;
+    private final Random random;
+    private final int nodes;
+    private final Voters founders;
+
+    /** Whether members may lose their state at any time. The group may then report a loss, but must stay consistent. */
+    private final boolean isReckless;
+
+    /** The longest sequence of events that any member has applied. Every member must have a prefix of it. */
+    private final List<Journal.Event> history = new ArrayList<>();
+
+    private final Set<Long> applied = new HashSet<>();
+    private final Set<Long> notApplied = new HashSet<>();
+    private final Map<Long, Journal> senders = new HashMap<>();
+    private final Map<Integer, List<CompletableFuture<?>>> futures = new TreeMap<>();
+    private final Set<Integer> wiped = new HashSet<>();
+
+    /** The length of the history at the latest command that completed. */
+    private int acknowledgedLength;
+
+    FaultSimulation(long seed) {
+        Random shape = new Random(seed * 0x9E3779B97F4A7C15L);
+        int size = List.of(2, 3, 3, 3, 4, 5).get(shape.nextInt(6));
+        nodes = Math.min(5, size + shape.nextInt(3));
+        isReckless = shape.nextInt(3) == 0;
+        boolean isCounted = !isReckless && size == nodes && shape.nextBoolean();
+        founders = isCounted
+                ? Voters.anyNodes(size)
+                : Voters.of(List.of(1, 2, 3, 4, 5).subList(0, size));
+        cluster = new SimulatedCluster(seed, nodes);
+        cluster.heapBytes = (32L << 10) << (2 * shape.nextInt(3));
+        random = cluster.random;
+        int diskPercent = List.of(0, 70, 100).get(shape.nextInt(3));
+        for (int node = 1; node <= nodes; node++) {
+            if (shape.nextInt(100) < diskPercent) {
+                cluster.newDisk(node);
+            }
+        }
+    }
+
+    void run() {
+        for (int node = 1; node <= nodes; node++) {
+            start(node);
+            steps(60);
+        }
+        for (int round = 0; round < ROUNDS; round++) {
+            for (int i = random.nextInt(5); i > 0; i--) {
+                useReplica();
+                steps(20);
+            }
+            if (random.nextInt(5) < 2) {
+                injectFault(1 + random.nextInt(nodes));
+            }
+            steps(random.nextBoolean() ? 40 : 400);
+            if (random.nextInt(3) == 0) {
+                long endMillis = cluster.group.clockMillis() + (random.nextInt(30) == 0 ? 8000 : 300);
+                while (cluster.group.threads().runNextTimer(endMillis)) {
+                    steps(20);
+                }
+            }
+            check();
+        }
+        repairEverything();
+        checkEnd();
+    }
+
+    private void count(String event) {
+        counts.merge(event, 1, Integer::sum);
+    }
+
+    private void steps(int max) {
+        for (int i = random.nextInt(max); i > 0 && cluster.group.step(); i--) {}
+    }
+
+    private void start(int node) {
+        // An empty majority cannot be told from a first start, so a reckless run keeps wiped members from founding.
+        boolean mayFound = founders.allows(node) && !(isReckless && wiped.contains(node));
+        cluster.start(mayFound ? founders : Voters.NONE, node);
+        futures.put(node, new ArrayList<>());
+    }
+
+    private void useReplica() {
+        int node = 1 + random.nextInt(nodes);
+        if (!cluster.running().contains(node)) {
+            return;
+        }
+        Journal journal = cluster.run(node).journal();
+        CompletableFuture<?> future;
+        if (random.nextInt(4) == 0) {
+            int required = acknowledgedLength;
+            future = cluster.replica(node).readBarrier().thenRun(() -> {
+                count("read");
+                require(journal.events.size() >= required, "a read sees all completed commands");
+                acknowledgedLength = Math.max(acknowledgedLength, journal.events.size());
+            });
+        } else {
+            long command = cluster.nextCommand();
+            senders.put(command, journal);
+            future = cluster.submit(node, command).whenComplete((result, failure) -> record(command, result, failure));
+        }
+        Objects.requireNonNull(futures.get(node)).add(future);
+    }
+
+    private void record(long command, byte @Nullable [] result, @Nullable Throwable failure) {
+        if (result != null) {
+            count("done");
+            applied.add(command);
+            acknowledgedLength = Math.max(acknowledgedLength, new Decoder(result).getInt());
+        } else if (failure instanceof ReplicationException known) {
+            count(known.kind().name());
+            if (known.kind() == Kind.RESULT_LOST) {
+                applied.add(command);
+            } else if (known.kind() != Kind.OUTCOME_UNKNOWN) {
+                notApplied.add(command);
+            }
+        } else {
+            require(false, "unexpected failure " + failure);
+        }
+    }
+
+    private void injectFault(int node) {
+        if (!cluster.running().contains(node)) {
+            start(node);
+            return;
+        }
+        SimulatedCluster.Run run = cluster.run(node);
+        SimulatedDisk disk = cluster.disk(node);
+        switch (random.nextInt(16)) {
+            case 0, 1, 2 -> partition();
+            case 3, 4, 5 -> heal();
+            case 6, 7 -> kill(node, disk == null);
+            case 8 -> kill(node, true);
+            case 9 ->
+                cluster.running().stream()
+                        .filter(other -> cluster.disk(other) != null)
+                        .forEach(other -> kill(other, false));
+            case 10 ->
+                run.process()
+                        .block(List.of("machine", "disk", "snapshot", "transfer", "replication")
+                                .get(random.nextInt(5)));
+            case 11 -> cluster.group.loseMessages(0.1);
+            case 12 -> {
+                if (disk != null && random.nextBoolean()) {
+                    disk.failAfter(random.nextInt(6));
+                } else if (disk != null || isReckless) {
+                    run.journal().applyFailure = new OutOfMemoryError("simulated");
+                }
+            }
+            default -> changeVoters(node);
+        }
+    }
+
+    private void partition() {
+        Map<Integer, Set<Integer>> sides = new TreeMap<>();
+        int count = 2 + random.nextInt(4) / 3;
+        for (int node = 1; node <= nodes; node++) {
+            sides.computeIfAbsent(random.nextInt(count), side -> new TreeSet<>())
+                    .add(node);
+        }
+        cluster.group.change(sides.values());
+    }
+
+    private void heal() {
+        cluster.group.loseMessages(0);
+        cluster.isolate();
+        for (int node = 1; node <= nodes; node++) {
+            if (cluster.running().contains(node) && cluster.state(node).isFinal()) {
+                kill(node, cluster.disk(node) == null);
+            }
+            if (cluster.running().contains(node)) {
+                cluster.run(node).process().unblockAll();
+            } else {
+                start(node);
+            }
+        }
+    }
+
+    private void kill(int node, boolean losesState) {
+        if (losesState && !cluster.state(node).isFinal() && !mayLoseState()) {
+            return;
+        }
+        check();
+        if (cluster.state(node) == State.FAILED) {
+            count("stepped out");
+        }
+        count(cluster.run(node).journal().restoreCount > 0 ? "killed after a snapshot" : "killed");
+        cluster.kill(node);
+        if (losesState) {
+            count("wiped");
+            wiped.add(node);
+            if (cluster.disk(node) != null) {
+                cluster.newDisk(node);
+            }
+        }
+        if (random.nextBoolean()) {
+            steps(30);
+            start(node);
+        }
+    }
+
+    /** A careful run waits for all members to be available, as a rolling restart does. */
+    private boolean mayLoseState() {
+        return isReckless
+                ? !applied.isEmpty()
+                : cluster.running().size() == nodes
+                        && cluster.running().stream().allMatch(node -> cluster.state(node) == State.AVAILABLE);
+    }
+
+    private void changeVoters(int caller) {
+        int node = 1 + random.nextInt(nodes);
+        if (!isReckless && node <= 3) {
+            return;
+        }
+        Replica replica = cluster.replica(caller);
+        boolean isVoter = replica.status().voters().contains(node);
+        Objects.requireNonNull(futures.get(caller))
+                .add((isVoter ? replica.removeVoter(node) : replica.addVoter(node))
+                        .thenRun(() -> count(isVoter ? "voter removed" : "voter added")));
+    }
+
+    private void require(boolean condition, String rule) {
+        if (!condition) {
+            cluster.violations.add(rule);
+        }
+    }
+
+    private void check() {
+        for (int node : cluster.running()) {
+            List<Journal.Event> events = cluster.run(node).journal().events;
+            int common = Math.min(events.size(), history.size());
+            require(events.subList(0, common).equals(history.subList(0, common)), "all members apply the same events");
+            history.addAll(events.subList(common, events.size()));
+            ReplicaStatus status = cluster.replica(node).status();
+            require(
+                    !status.state().isFinal()
+                            || status.reason().contains("simulated")
+                            || status.reason().contains("No space"),
+                    status.reason());
+            require(status.logBytes() < cluster.heapBytes / 2, "the log is bounded");
+        }
+        assertEquals(List.of(), cluster.violations);
+    }
+
+    private void repairEverything() {
+        for (int node : cluster.running()) {
+            cluster.run(node).journal().applyFailure = null;
+            SimulatedDisk disk = cluster.disk(node);
+            if (disk != null) {
+                disk.failAfter(-1);
+            }
+        }
+        heal();
+        cluster.group.settle();
+        heal(); // Restarts the members whose failure was still on its way.
+        cluster.group.advance(2 * ReplicaSettings.DEFAULT_TIMEOUT.toMillis());
+        check();
+    }
+
+    private void checkEnd() {
+        futures.values()
+                .forEach(all -> assertTrue(all.stream().allMatch(CompletableFuture::isDone), "futures complete"));
+        checkHistory();
+        boolean isLost = cluster.state(1) != State.AVAILABLE;
+        if (isLost) {
+            assertTrue((isReckless || founders.count() == 2) && !wiped.isEmpty(), this::describe);
+            if (cluster.running().stream()
+                    .noneMatch(node -> cluster.replica(node).status().commitIndex() > 1)) {
+                return; // No member has any state, and the wiped ones are configured not to found a group.
+            }
+            assertEquals(State.STATE_LOST, cluster.state(1), this::describe);
+            count("continued after a loss");
+            CompletableFuture<Void> continued = cluster.replica(1).continueAfterLoss();
+            cluster.group.advance(20_000);
+            assertEquals("done", cluster.outcome(continued), this::describe);
+        }
+        for (int node : cluster.running()) {
+            assertEquals(State.AVAILABLE, cluster.state(node), this::describe);
+            cluster.write(node, 1);
+        }
+        cluster.group.advance(40_000);
+        List<Journal.Event> events = cluster.run(1).journal().events;
+        cluster.running().forEach(node -> assertEquals(events, cluster.run(node).journal().events));
+        assertTrue(history.isEmpty()
+                || events.get(events.size() - 1).stamp()
+                        > history.get(history.size() - 1).stamp());
+        assertFalse(cluster.group.threads().hasTimers(), "an idle group runs no timer");
+        if (!isLost) {
+            check();
+            checkHistory();
+        }
+    }
+
+    private void checkHistory() {
+        Set<Long> seen = new HashSet<>();
+        Map<Journal, Long> lastOfSender = new HashMap<>();
+        for (Journal.Event event : history) {
+            Journal sender = senders.get(event.command());
+            if (sender != null) {
+                assertTrue(seen.add(event.command()), "a command is applied at most once");
+                Long previous = lastOfSender.put(sender, event.command());
+                assertTrue(previous == null || previous < event.command(), "a member's commands keep their order");
+            }
+        }
+        assertTrue(Collections.disjoint(seen, notApplied), "a command that failed as not applied never is");
+        // A command can be committed, and then be lost with all members that have it before any has applied it.
+        assertTrue(seen.containsAll(applied) || cluster.state(1) != State.AVAILABLE, "no completed command is lost");
+    }
+
+    private String describe() {
+        StringBuilder text = new StringBuilder();
+        cluster.running()
+                .forEach(node -> text.append("\n")
+                        .append(node)
+                        .append(": ")
+                        .append(cluster.replica(node).status()));
+        return text.toString();
+    }
+}

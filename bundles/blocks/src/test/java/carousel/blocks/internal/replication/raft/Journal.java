@@ -1,0 +1,135 @@
+package carousel.blocks.internal.replication.raft;
+
+import carousel.blocks.internal.replication.Machine;
+import carousel.blocks.internal.replication.ReplicaMember;
+import carousel.blocks.internal.replication.log.Addresses;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A state machine that records every event in order, and checks what {@link Machine} promises. */
+final class Journal implements Machine {
+    /** A command, or a change of the members if the command is 0. */
+    record Event(long stamp, long command) {}
+
+    private static final int EVENTS_PER_CHUNK = 8;
+
+    final List<Event> events = new ArrayList<>();
+
+    /** Thrown by the next command, or null. */
+    @Nullable
+    Error applyFailure;
+
+    boolean failsToSave;
+    int restoreCount;
+
+    private final Consumer<String> violations;
+    private List<ReplicaMember> members = List.of();
+    private @Nullable ReplicaMember self;
+
+    Journal(Consumer<String> violations) {
+        this.violations = violations;
+    }
+
+    List<Long> commands() {
+        return events.stream()
+                .map(Event::command)
+                .filter(command -> command != 0)
+                .toList();
+    }
+
+    private void require(boolean condition, String rule) {
+        if (!condition) {
+            violations.accept(rule);
+        }
+    }
+
+    private void add(long stamp, long command) {
+        require(events.isEmpty() || stamp > events.get(events.size() - 1).stamp(), "stamps increase");
+        events.add(new Event(stamp, command));
+    }
+
+    @Override
+    public byte[] apply(ReplicaMember sender, long stamp, ByteBuffer command) {
+        if (applyFailure != null) {
+            throw applyFailure;
+        }
+        require(members.contains(sender), "only members send commands");
+        add(stamp, command.getLong());
+        return new Encoder(4).putInt(events.size()).toArray();
+    }
+
+    @Override
+    public void membersChanged(List<ReplicaMember> now, long stamp) {
+        for (ReplicaMember member : now) {
+            require(members.contains(member) || member.incarnation() == stamp, "a departed incarnation never returns");
+        }
+        setMembers(now);
+        add(stamp, 0);
+    }
+
+    private void setMembers(List<ReplicaMember> now) {
+        require(self == null || now.contains(self), "a member is unavailable before it departs");
+        members = now;
+    }
+
+    @Override
+    public void available(ReplicaMember member) {
+        require(self == null && members.contains(member), "only an admitted member becomes available");
+        self = member;
+    }
+
+    @Override
+    public void unavailable() {
+        require(self != null, "availability alternates");
+        self = null;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        if (failsToSave) {
+            throw new OutOfMemoryError("simulated");
+        }
+        Deque<byte[]> chunks = new ArrayDeque<>();
+        for (int first = 0; first == 0 || first < events.size(); first += EVENTS_PER_CHUNK) {
+            chunks.add(new Encoder(256)
+                    .putList(
+                            members,
+                            (member, out) -> Addresses.write(out, member.address()).putLong(member.incarnation()))
+                    .putList(
+                            events.subList(first, Math.min(events.size(), first + EVENTS_PER_CHUNK)),
+                            (event, out) -> out.putLong(event.stamp()).putLong(event.command()))
+                    .toArray());
+        }
+        return chunks::poll;
+    }
+
+    @Override
+    public Restore restore() {
+        return new Restore() {
+            private final List<Event> restored = new ArrayList<>();
+            private List<ReplicaMember> restoredMembers = List.of();
+
+            @Override
+            public void addChunk(byte[] chunk) {
+                Decoder in = new Decoder(chunk);
+                restoredMembers = in.getList(from -> new ReplicaMember(Addresses.read(from), from.getLong()));
+                restored.addAll(in.getList(from -> new Event(from.getLong(), from.getLong())));
+            }
+
+            @Override
+            public void finish() {
+                restoreCount++;
+                setMembers(restoredMembers);
+                events.clear();
+                events.addAll(restored);
+            }
+        };
+    }
+}

@@ -1,0 +1,246 @@
+package carousel.blocks.internal.replication.raft;
+
+import static carousel.blocks.internal.replication.raft.SimulatedCluster.voters;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.Voters;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Tests founding, restarts, lost state and changes of the voters. Unless a test lets time pass, no timer is needed. */
+class RecoveryTest {
+    private static final Voters THREE = voters(1, 2, 3);
+    private static final int SEEDS = 5;
+
+    private static void forEachSeed(Consumer<SimulatedCluster> scenario) {
+        for (int seed = 1; seed <= SEEDS; seed++) {
+            scenario.accept(new SimulatedCluster(seed, 5));
+        }
+    }
+
+    private static long lastStamp(SimulatedCluster cluster, int node) {
+        List<Journal.Event> events = cluster.run(node).journal().events;
+        return events.get(events.size() - 1).stamp();
+    }
+
+    @Test
+    void majorityFoundsGroupAndLateVoterCounts() {
+        forEachSeed(cluster -> {
+            cluster.start(THREE, 1);
+            cluster.expect(State.NO_MAJORITY, 1);
+            cluster.start(THREE, 2);
+            cluster.write(2, 50);
+            cluster.start(THREE, 3);
+            cluster.expect(State.AVAILABLE, 1, 2, 3);
+            cluster.kill(1);
+            cluster.write(3, 1);
+            assertEquals(51, cluster.commands(3).size());
+        });
+    }
+
+    @Test
+    void restartedMemberDoesNotHelpStaleOne() {
+        forEachSeed(cluster -> {
+            cluster.start(THREE, 1, 2, 3);
+            cluster.expect(State.AVAILABLE, 1, 2, 3);
+            cluster.isolate(3);
+            long acknowledged = cluster.write(1, 1);
+            cluster.kill(2);
+            cluster.isolate(1);
+            cluster.start(THREE, 2);
+            cluster.group.advance(60_000);
+            cluster.expect(State.NO_MAJORITY, 1, 2, 3);
+            cluster.isolate();
+            cluster.expect(State.AVAILABLE, 1, 2, 3);
+            cluster.running().forEach(node -> assertEquals(List.of(acknowledged), cluster.commands(node)));
+        });
+    }
+
+    @Test
+    void rollingRestartKeepsStateAndRaisesIncarnations() {
+        for (Voters voters : List.of(THREE, Voters.anyNodes(3), voters(1, 2))) {
+            for (int[] nodes : List.of(new int[] {1, 2}, new int[] {1, 2, 3})) {
+                forEachSeed(cluster -> restartInTurn(cluster, voters, nodes));
+            }
+        }
+    }
+
+    private static void restartInTurn(SimulatedCluster cluster, Voters voters, int[] nodes) {
+        cluster.start(voters, nodes);
+        cluster.expect(State.AVAILABLE, nodes);
+        for (int node : nodes) {
+            cluster.write(node, 20);
+            long stamp = lastStamp(cluster, node);
+            cluster.kill(node);
+            cluster.start(voters, node);
+            cluster.expect(State.AVAILABLE, nodes);
+            assertTrue(Objects.requireNonNull(cluster.replica(node).status().self())
+                            .incarnation()
+                    > stamp);
+        }
+        assertEquals(20 * nodes.length, cluster.commands(1).size());
+    }
+
+    @Test
+    void lossOfMajorityIsReportedAndNeedsExplicitCall() {
+        forEachSeed(cluster -> {
+            cluster.start(THREE, 1, 2, 3);
+            cluster.expect(State.AVAILABLE, 1, 2, 3);
+            long kept = cluster.write(1, 1);
+            cluster.isolate(1);
+            cluster.write(2, 1);
+            long stamp = lastStamp(cluster, 2);
+            cluster.kill(2, 3);
+            cluster.isolate();
+            cluster.expect(State.NO_MAJORITY, 1);
+            assertEquals("INVALID", cluster.outcome(cluster.replica(1).continueAfterLoss()));
+            cluster.start(THREE, 2, 3);
+            cluster.group.advance(60_000);
+            cluster.expect(State.STATE_LOST, 1, 2, 3);
+            assertEquals("NOT_APPLIED", cluster.outcome(cluster.submit(2, cluster.nextCommand())));
+
+            cluster.isolate(1);
+            cluster.group.advance(60_000);
+            cluster.expect(State.STATE_LOST, 2, 3);
+            cluster.isolate();
+            cluster.group.settle();
+            assertEquals("done", cluster.outcome(cluster.replica(3).continueAfterLoss()));
+            long next = cluster.write(2, 1);
+            assertEquals(List.of(kept, next), cluster.commands(3));
+            assertTrue(lastStamp(cluster, 3) > stamp);
+        });
+    }
+
+    @Test
+    void memberThatMissedTheExplicitCallAdoptsTheChosenState() {
+        forEachSeed(cluster -> {
+            cluster.newDisk(1);
+            cluster.start(THREE, 1, 2, 3);
+            cluster.expect(State.AVAILABLE, 1, 2, 3);
+            cluster.isolate(3);
+            cluster.write(1, 30);
+            cluster.kill(2);
+            cluster.isolate(1);
+            cluster.start(THREE, 2);
+            cluster.group.settle();
+            assertEquals("done", cluster.outcome(cluster.replica(2).continueAfterLoss()));
+            long only = cluster.write(2, 1);
+            cluster.isolate();
+            cluster.expect(State.AVAILABLE, 1, 2, 3);
+            assertEquals(List.of(only), cluster.commands(1));
+        });
+    }
+
+    @Test
+    void fullRestartWithoutDisksBeginsEmptyWithHigherStamps() {
+        forEachSeed(cluster -> {
+            cluster.start(THREE, 1, 2, 3);
+            cluster.group.settle();
+            cluster.write(1, 30);
+            long stamp = lastStamp(cluster, 1);
+            cluster.kill(1, 2, 3);
+            cluster.group.advance(1);
+            cluster.start(THREE, 2, 3);
+            cluster.expect(State.AVAILABLE, 2, 3);
+            assertEquals(List.of(), cluster.commands(2));
+            assertTrue(cluster.run(2).journal().events.get(0).stamp() > stamp);
+        });
+    }
+
+    @Test
+    void powerLossOfAllMembersKeepsAcknowledgedCommands() {
+        forEachSeed(cluster -> {
+            List.of(1, 2, 3).forEach(cluster::newDisk);
+            cluster.start(THREE, 1, 2, 3);
+            cluster.group.settle();
+            cluster.write(1, 200);
+            assertTrue(Objects.requireNonNull(cluster.disk(2)).entryCount() < 100, "the log is compacted");
+            cluster.kill(1, 2, 3);
+            cluster.start(THREE, 2, 3);
+            cluster.expect(State.AVAILABLE, 2, 3);
+            assertEquals(200, cluster.commands(3).size());
+        });
+    }
+
+    @Test
+    void separatelyFoundedStatesAreReportedAndKept() {
+        forEachSeed(cluster -> {
+            cluster.start(THREE, 1, 2, 3);
+            cluster.group.settle();
+            long older = cluster.write(1, 1);
+            cluster.isolate(1);
+            cluster.kill(2, 3);
+            cluster.group.advance(1000);
+            cluster.start(THREE, 2, 3);
+            cluster.group.settle();
+            long younger = cluster.write(2, 1);
+            cluster.isolate();
+            cluster.expect(State.CONFLICT, 1);
+            assertNotNull(cluster.replica(2).status().conflict());
+            assertEquals(List.of(older), cluster.commands(1));
+            assertEquals(List.of(younger), cluster.commands(2));
+        });
+    }
+
+    @Test
+    void youngerOfTwoWorkingStatesStops() {
+        forEachSeed(cluster -> {
+            cluster.isolate(1, 2);
+            cluster.start(Voters.anyNodes(3), 1, 2);
+            cluster.group.advance(1000);
+            cluster.start(Voters.anyNodes(5), 3, 4, 5);
+            cluster.expect(State.AVAILABLE, 1, 2, 3, 4, 5);
+            cluster.isolate();
+            cluster.expect(State.AVAILABLE, 1, 2);
+            cluster.expect(State.CONFLICT, 3, 4, 5);
+        });
+    }
+
+    @Test
+    void rejectsConflictingConfigurationWithReason() {
+        forEachSeed(cluster -> {
+            cluster.start(THREE, 1, 2);
+            cluster.group.settle();
+            cluster.start(voters(3, 4, 5), 3);
+            cluster.start(Voters.anyNodes(5), 4);
+            cluster.expect(State.REJECTED, 3, 4);
+            assertEquals("NOT_APPLIED", cluster.outcome(cluster.replica(3).ready()));
+            String reason = cluster.replica(3).status().reason();
+            assertTrue(reason.contains("[3, 4, 5]") && reason.contains("[1, 2, 3]"), reason);
+            cluster.write(1, 1);
+        });
+    }
+
+    @Test
+    void votersAreAddedAndRemovedAtRunTime() {
+        forEachSeed(cluster -> {
+            cluster.start(THREE, 1, 2, 3);
+            cluster.group.settle();
+            CompletableFuture<Void> early = cluster.replica(1).addVoter(4);
+            assertEquals("pending", cluster.outcome(early));
+            cluster.start(voters(1, 2, 3, 4, 5), 4);
+            cluster.start(Voters.NONE, 5);
+            assertEquals("done", cluster.outcome(early));
+            cluster.write(5, 1);
+            assertEquals("done", cluster.outcome(cluster.replica(5).addVoter(5)));
+
+            cluster.isolate(1, 2);
+            cluster.expect(State.NO_MAJORITY, 1, 2);
+            assertEquals("INVALID", cluster.outcome(cluster.replica(3).removeVoter(3)));
+            cluster.isolate();
+            cluster.expect(State.AVAILABLE, 1, 2, 3, 4, 5);
+            for (int node = 1; node <= 4; node++) {
+                assertEquals("done", cluster.outcome(cluster.replica(node).removeVoter(node)));
+            }
+            assertEquals("INVALID", cluster.outcome(cluster.replica(1).removeVoter(5)));
+            cluster.kill(1, 2, 3, 4);
+            cluster.write(5, 1);
+        });
+    }
+}

@@ -1,0 +1,158 @@
+package carousel.blocks.internal.replication.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import carousel.blocks.SimulatedDisk;
+import carousel.blocks.SimulatedThreads.SimulatedProcess;
+import carousel.blocks.TimedGroup;
+import carousel.blocks.internal.replication.Replica;
+import carousel.blocks.internal.replication.ReplicaSettings;
+import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.ReplicationException;
+import carousel.blocks.internal.replication.Voters;
+import carousel.text.wire.Encoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Replicas of a {@link Journal} on simulated nodes, disks and threads. */
+final class SimulatedCluster {
+    /** One run of a member. */
+    record Run(Replica replica, Journal journal, SimulatedProcess process) {}
+
+    final TimedGroup group;
+    final Random random;
+    final List<String> violations = new ArrayList<>();
+
+    /** The default is so small that a few dozen commands fill windows and cause snapshots. */
+    long heapBytes = 128 << 10;
+
+    private final int nodes;
+    private final Map<Integer, Run> runs = new TreeMap<>();
+    private final Map<Integer, SimulatedDisk> disks = new TreeMap<>();
+    private long lastCommand;
+
+    SimulatedCluster(long seed, int nodes) {
+        this.nodes = nodes;
+        group = new TimedGroup(seed, nodes);
+        random = new Random(~seed);
+    }
+
+    static Voters voters(Integer... nodes) {
+        return Voters.of(List.of(nodes));
+    }
+
+    /** Gives a node an empty disk, which its next run uses. */
+    void newDisk(int node) {
+        disks.put(node, new SimulatedDisk());
+    }
+
+    @Nullable
+    SimulatedDisk disk(int node) {
+        return disks.get(node);
+    }
+
+    Set<Integer> running() {
+        return new TreeSet<>(runs.keySet());
+    }
+
+    Run run(int node) {
+        return Objects.requireNonNull(runs.get(node));
+    }
+
+    Replica replica(int node) {
+        return run(node).replica();
+    }
+
+    State state(int node) {
+        return replica(node).status().state();
+    }
+
+    List<Long> commands(int node) {
+        return run(node).journal().commands();
+    }
+
+    /** Starts members, always with the same process id. It does not run any step. */
+    void start(Voters voters, int... started) {
+        for (int node : started) {
+            SimulatedDisk disk = disks.get(node);
+            Journal journal = new Journal(violations::add);
+            SimulatedProcess process = group.threads().newProcess(heapBytes);
+            ReplicaSettings settings = ReplicaSettings.of("journal", voters, Runnable::run)
+                    .withStore(disk == null ? null : disk.newStore());
+            runs.put(
+                    node, new Run(GroupReplica.open(group.cpg(node, 1), settings, journal, process), journal, process));
+        }
+    }
+
+    /** Cuts the power of nodes. */
+    void kill(int... killed) {
+        for (int node : killed) {
+            run(node).process().kill();
+            runs.remove(node);
+            group.kill(node);
+            SimulatedDisk disk = disks.get(node);
+            if (disk != null) {
+                disk.crash(random);
+                if (disk.violation() != null) {
+                    violations.add(disk.violation());
+                }
+            }
+        }
+    }
+
+    /** Separates the given nodes from the others, or heals all partitions if there are none. */
+    void isolate(Integer... side) {
+        Set<Integer> others = new TreeSet<>();
+        for (int node = 1; node <= nodes; node++) {
+            others.add(node);
+        }
+        others.removeAll(Set.of(side));
+        group.change(side.length == 0 ? List.of(others) : List.of(Set.of(side), others));
+    }
+
+    long nextCommand() {
+        return ++lastCommand;
+    }
+
+    CompletableFuture<byte[]> submit(int node, long command) {
+        return replica(node).submit(new Encoder(8).putLong(command).toBuffer());
+    }
+
+    /** Writes commands one after the other, without letting time pass. Returns the last one. */
+    long write(int node, int count) {
+        for (int i = 0; i < count; i++) {
+            assertEquals(
+                    "done",
+                    outcome(submit(node, nextCommand())),
+                    replica(node).status().reason());
+        }
+        return lastCommand;
+    }
+
+    /** Runs all pending steps, and returns "done", "pending" or the kind of the future's failure. */
+    String outcome(CompletableFuture<?> future) {
+        group.settle();
+        assertEquals(List.of(), violations);
+        return future.handle((result, failure) -> failure == null
+                        ? "done"
+                        : ((ReplicationException) failure).kind().name())
+                .getNow("pending");
+    }
+
+    /** Runs all pending steps, and checks the state of members. */
+    void expect(State expected, int... members) {
+        group.settle();
+        for (int node : members) {
+            assertEquals(expected, state(node), node + ": " + replica(node).status());
+        }
+        assertEquals(List.of(), violations);
+    }
+}
