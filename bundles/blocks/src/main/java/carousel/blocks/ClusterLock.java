@@ -3,6 +3,7 @@ package carousel.blocks;
 import carousel.api.CorosyncException;
 import carousel.api.cpg.Cpg;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.machines.LockTable;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.ObjectCommands.LockAction;
 import carousel.blocks.internal.objects.Tree;

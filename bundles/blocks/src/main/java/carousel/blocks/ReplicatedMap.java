@@ -2,6 +2,8 @@ package carousel.blocks;
 
 import carousel.api.cpg.Cpg;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.callbacks.MapWatch;
+import carousel.blocks.internal.machines.MapTable;
 import carousel.text.log.Futures;
 import carousel.text.wire.Decoder;
 import java.nio.ByteBuffer;

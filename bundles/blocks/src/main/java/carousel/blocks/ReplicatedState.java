@@ -4,6 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.machines.StateMachineAdapter;
 import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.blocks.internal.replication.Environment;
 import carousel.blocks.internal.replication.Replica;

@@ -1,7 +1,9 @@
 package carousel.blocks;
 
 import carousel.api.CorosyncStatus;
+import carousel.blocks.internal.callbacks.AvailabilityEvents;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.callbacks.MapWatch;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.ObjectMachine;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.machines.LockTable;
+import carousel.blocks.internal.machines.MapTable;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.ObjectCommands.LockAction;

@@ -1,6 +1,6 @@
-package carousel.blocks;
+package carousel.blocks.internal.callbacks;
 
-import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.Limits;
 import carousel.blocks.internal.objects.Tree;
 import java.util.Iterator;
 import java.util.Map;
@@ -19,13 +19,13 @@ import org.slf4j.LoggerFactory;
  * listener later receives their differences. The memory that a blocked listener holds therefore does not grow with the
  * number of changes, and the listener still arrives at the current entries.
  */
-final class MapWatch<V> {
+public final class MapWatch<V> {
     private static final Logger LOG = LoggerFactory.getLogger(MapWatch.class);
     private static final int EVENT_OVERHEAD_BYTES = 256;
 
     /** Receives the changes. The values belong to the state and must not be modified. */
     @FunctionalInterface
-    interface Receiver<V> {
+    public interface Receiver<V> {
         void changed(String key, @Nullable V previous, @Nullable V value);
     }
 
@@ -51,7 +51,7 @@ final class MapWatch<V> {
      * @param map returns the current version of the map
      * @param valueBytes returns the approximate size of a value
      */
-    MapWatch(
+    public MapWatch(
             String mapName,
             String prefix,
             Supplier<Tree<V>> map,
@@ -68,14 +68,14 @@ final class MapWatch<V> {
     }
 
     /** Reports the current entries. Call it after this object has begun to receive changes, so that none is missed. */
-    synchronized void start() {
+    public synchronized void start() {
         Tree<V> initial = map.get();
         latest = initial;
         calls.execute(() -> reportDifferences(Tree.empty(), initial));
     }
 
     /** Reports that the current version differs from the previous one in at most this key. */
-    synchronized void entryChanged(String key) {
+    public synchronized void entryChanged(String key) {
         Tree<V> before = latest;
         if (before == null) {
             return;
@@ -112,7 +112,7 @@ final class MapWatch<V> {
     }
 
     /** Reports that the current version may differ from the previous one in any key. */
-    synchronized void replaced() {
+    public synchronized void replaced() {
         Tree<V> before = latest;
         if (before != null) {
             latest = map.get();
@@ -169,12 +169,12 @@ final class MapWatch<V> {
     }
 
     /** Runs a task after the listener has received the changes so far. */
-    void afterQueuedChanges(Runnable task) {
+    public void afterQueuedChanges(Runnable task) {
         calls.execute(task);
     }
 
     /** Discards the queued changes and ignores further ones. */
-    synchronized void close() {
+    public synchronized void close() {
         isClosed = true;
         latest = null;
     }

@@ -1,6 +1,7 @@
-package carousel.blocks;
+package carousel.blocks.internal.machines;
 
 import carousel.api.cpg.GroupMember;
+import carousel.blocks.StateMachine;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.replication.ReplicaMember;
@@ -18,15 +19,15 @@ import java.util.List;
  * state    i64 token; then i32 node id, i32 process id and i64 number for each ticket
  * </pre>
  */
-final class LockTable implements StateMachine {
+public final class LockTable implements StateMachine {
     /** The command that appends the sender's ticket to the queue, unless it is already queued. */
-    static final byte ENQUEUE = 0;
+    public static final byte ENQUEUE = 0;
 
     /** The command that removes the sender's ticket, whether it holds the lock or is waiting. */
-    static final byte RELEASE = 1;
+    public static final byte RELEASE = 1;
 
     /** Is notified when this member's copy of the lock table changes. Its methods must not block. */
-    interface Watcher {
+    public interface Watcher {
         /** Reports that the lock has a new holder. */
         void granted(Ticket holder);
 
@@ -42,23 +43,23 @@ final class LockTable implements StateMachine {
     /** Written only by the state machine's thread. */
     private volatile LockQueue queue = LockQueue.FREE;
 
-    LockTable(Watcher watcher) {
+    public LockTable(Watcher watcher) {
         this.watcher = watcher;
     }
 
-    static ByteBuffer command(byte kind, long number) {
+    public static ByteBuffer command(byte kind, long number) {
         return new Encoder().putByte(kind).putLong(number).toBuffer();
     }
 
     /**
-     * Returns the owner of a member's tickets. It needs no incarnation, because {@link ReplicatedState} reports the
+     * Returns the owner of a member's tickets. It needs no incarnation, because {@code ReplicatedState} reports the
      * departure of one incarnation before the arrival of the next.
      */
-    static ReplicaMember owner(GroupMember member) {
+    public static ReplicaMember owner(GroupMember member) {
         return new ReplicaMember(member, 0);
     }
 
-    LockQueue queue() {
+    public LockQueue queue() {
         return queue;
     }
 

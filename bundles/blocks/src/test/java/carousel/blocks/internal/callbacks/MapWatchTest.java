@@ -1,10 +1,9 @@
-package carousel.blocks;
+package carousel.blocks.internal.callbacks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.objects.Tree;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
-package carousel.blocks;
+package carousel.blocks.internal.machines;
 
+import carousel.blocks.ReplicatedState;
+import carousel.blocks.StateMachine;
 import carousel.blocks.internal.replication.ChunkedSnapshots;
 import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.ReplicaMember;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Runs an application's {@link StateMachine} on the replication engine. */
-final class StateMachineAdapter implements Machine, WholeState {
+public final class StateMachineAdapter implements Machine, WholeState {
     private final StateMachine machine;
 
     /** The saved initial state, which the engine needs when the group discards its history. */
@@ -21,7 +23,7 @@ final class StateMachineAdapter implements Machine, WholeState {
 
     private boolean isUsed;
 
-    StateMachineAdapter(StateMachine machine) {
+    public StateMachineAdapter(StateMachine machine) {
         this.machine = machine;
     }
 

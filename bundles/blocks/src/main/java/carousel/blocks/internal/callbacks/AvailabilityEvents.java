@@ -1,12 +1,13 @@
-package carousel.blocks;
+package carousel.blocks.internal.callbacks;
 
-import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.AvailabilityListener;
+import carousel.blocks.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
 /** Passes a member's availability to listeners, each with its own queue. Thread-safe; no method blocks. */
-final class AvailabilityEvents {
+public final class AvailabilityEvents {
     /** A listener that is this far behind skips pairs of events, which leaves the others alternating. */
     private static final int MAX_QUEUED_EVENTS = 64;
 
@@ -16,22 +17,22 @@ final class AvailabilityEvents {
     private final List<Registration> registrations = new ArrayList<>();
     private boolean isAvailable;
 
-    AvailabilityEvents(Callbacks callbacks) {
+    public AvailabilityEvents(Callbacks callbacks) {
         this.callbacks = callbacks;
     }
 
-    synchronized boolean isAvailable() {
+    public synchronized boolean isAvailable() {
         return isAvailable;
     }
 
-    synchronized void set(boolean available) {
+    public synchronized void set(boolean available) {
         if (available != isAvailable) {
             isAvailable = available;
             registrations.forEach(registration -> registration.enqueue(available));
         }
     }
 
-    synchronized Subscription subscribe(AvailabilityListener listener) {
+    public synchronized Subscription subscribe(AvailabilityListener listener) {
         Registration registration = new Registration(listener);
         registrations.add(registration);
         registration.enqueue(isAvailable);

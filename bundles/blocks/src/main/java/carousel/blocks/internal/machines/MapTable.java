@@ -1,9 +1,11 @@
-package carousel.blocks;
+package carousel.blocks.internal.machines;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.api.cpg.GroupMember;
+import carousel.blocks.StateMachine;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.callbacks.MapWatch;
 import carousel.blocks.internal.objects.Tree;
 import carousel.blocks.internal.objects.Utf8;
 import carousel.blocks.internal.replication.ChunkedSnapshots;
@@ -28,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  * state     string key, string value; repeated for each entry. A chunk of a snapshot has the same format
  * </pre>
  */
-final class MapTable implements StateMachine, ChunkedSnapshots {
+public final class MapTable implements StateMachine, ChunkedSnapshots {
     private static final int FULL = -2;
 
     /** The command that sets or removes a key unconditionally. */
-    static final byte PUT = 0;
+    public static final byte PUT = 0;
 
     /** The command that sets or removes a key only if it has the expected value. */
-    static final byte REPLACE = 1;
+    public static final byte REPLACE = 1;
 
     private final @Nullable MapWatch<String> watch;
     private final long maxBytes;
@@ -44,7 +46,7 @@ final class MapTable implements StateMachine, ChunkedSnapshots {
     private volatile Tree<String> values = Tree.empty();
     private long bytes;
 
-    MapTable(String name, MapWatch.@Nullable Receiver<String> listener, long maxBytes, Callbacks callbacks) {
+    public MapTable(String name, MapWatch.@Nullable Receiver<String> listener, long maxBytes, Callbacks callbacks) {
         this.maxBytes = maxBytes;
         watch = listener == null ? null : new MapWatch<>(name, "", () -> values, String::length, listener, callbacks);
         if (watch != null) {
@@ -52,13 +54,12 @@ final class MapTable implements StateMachine, ChunkedSnapshots {
         }
     }
 
-    @Nullable
-    String get(String key) {
+    public @Nullable String get(String key) {
         return values.get(key);
     }
 
     /** Runs a task after the listener, if there is one, has received the changes so far. */
-    void afterListener(Runnable task) {
+    public void afterListener(Runnable task) {
         if (watch == null) {
             task.run();
         } else {
@@ -66,13 +67,13 @@ final class MapTable implements StateMachine, ChunkedSnapshots {
         }
     }
 
-    SortedMap<String, String> copy() {
+    public SortedMap<String, String> copy() {
         SortedMap<String, String> copy = new TreeMap<>();
         values.entries().forEach(entry -> copy.put(entry.getKey(), entry.getValue()));
         return copy;
     }
 
-    static ByteBuffer command(byte kind, String key, @Nullable String expected, @Nullable String value) {
+    public static ByteBuffer command(byte kind, String key, @Nullable String expected, @Nullable String value) {
         return new Encoder()
                 .putByte(kind)
                 .putString(key)
@@ -86,12 +87,12 @@ final class MapTable implements StateMachine, ChunkedSnapshots {
     }
 
     /** Reads the next string, which may be null. */
-    static @Nullable String readString(Decoder source) {
+    public static @Nullable String readString(Decoder source) {
         byte[] bytes = source.getNullableBytes();
         return bytes == null ? null : new String(bytes, UTF_8);
     }
 
-    static boolean isMapFull(byte[] response) {
+    public static boolean isMapFull(byte[] response) {
         return ByteBuffer.wrap(response).getInt() == FULL;
     }
 
