@@ -37,7 +37,8 @@ public final class DistributedCounter {
 
     private DeferredOperation<Long> add(long delta) {
         return objects.write(
-                limit -> ObjectCommands.add(table, name, limit, delta), previous -> ObjectCommands.decodeCount(previous) + delta);
+                limit -> ObjectCommands.add(table, name, limit, delta),
+                previous -> ObjectCommands.decodeCount(previous) + delta);
     }
 
     /** Sets the counter if it has the expected value, and returns whether it had. */

@@ -97,7 +97,13 @@ class ReleasedStateBytesTest {
         List<ByteBuffer> encoded = new ArrayList<>();
         for (ByteBuffer command : List.of(
                 ObjectCommands.put("t", "ä", 9999, 0, null, new byte[] {4}),
-                ObjectCommands.put("t", "ä", 9999, ObjectCommands.CONDITIONAL | ObjectCommands.EPHEMERAL, new byte[] {4}, new byte[0]),
+                ObjectCommands.put(
+                        "t",
+                        "ä",
+                        9999,
+                        ObjectCommands.CONDITIONAL | ObjectCommands.EPHEMERAL,
+                        new byte[] {4},
+                        new byte[0]),
                 ObjectCommands.add("c", "n", 9999, -5))) {
             encoded.add(command);
             encoded.add(ByteBuffer.wrap(machine.apply(SENDER, 6, command.duplicate())));

@@ -20,7 +20,8 @@ class ListFramesTest {
 
     @Test
     void readsAnEncryptedFrameOfRelease03() throws IOException {
-        byte[] frame = HexFormat.of().parseHex("0000001f35aec82a14b3673977b31d1bfae9d3255bcb5b925312c4093cde30760f460a");
+        byte[] frame =
+                HexFormat.of().parseHex("0000001f35aec82a14b3673977b31d1bfae9d3255bcb5b925312c4093cde30760f460a");
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
                 Socket sender = new Socket(server.getInetAddress(), server.getLocalPort());
                 Socket receiver = server.accept()) {

@@ -50,8 +50,8 @@ public final class BundleIndex {
             SERVICE_COMPONENT);
 
     /** The jars that are not installed as bundles: the framework, and those used directly from the class path. */
-    private static final Set<String> EXCLUDED =
-            Set.of("org.apache.felix.framework", "slf4j.api", "carousel.framework", "carousel.logging", "carousel.text");
+    private static final Set<String> EXCLUDED = Set.of(
+            "org.apache.felix.framework", "slf4j.api", "carousel.framework", "carousel.logging", "carousel.text");
 
     /**
      * One bundle in the index.

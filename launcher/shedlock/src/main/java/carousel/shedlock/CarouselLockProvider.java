@@ -47,8 +47,8 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         String name = configuration.getName();
-        JobLease lease =
-                new JobLease(UUID.randomUUID(), configuration.getLockAtMostUntil().toEpochMilli());
+        JobLease lease = new JobLease(
+                UUID.randomUUID(), configuration.getLockAtMostUntil().toEpochMilli());
         try {
             return acquire(name, lease) ? Optional.of(new HeldLock(configuration, lease.owner())) : Optional.empty();
         } catch (OutcomeUnknownException e) {

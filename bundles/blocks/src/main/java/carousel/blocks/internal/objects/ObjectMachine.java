@@ -88,7 +88,8 @@ public final class ObjectMachine implements Machine {
     }
 
     /** Returns false if the change would grow the state beyond the limit. A state above the limit can still shrink. */
-    private boolean set(String table, String key, byte @Nullable [] value, @Nullable ReplicaMember owner, long limitBytes) {
+    private boolean set(
+            String table, String key, byte @Nullable [] value, @Nullable ReplicaMember owner, long limitBytes) {
         SharedState next = state.withEntry(table, key, value);
         if (owner != null && value != null) {
             next = next.withOwner(table, key, owner);

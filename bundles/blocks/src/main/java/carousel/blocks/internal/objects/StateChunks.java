@@ -117,8 +117,7 @@ final class StateChunks {
                 switch (kind) {
                     case TABLE -> table = source.getString();
                     case ENTRY -> state = state.withEntry(table, source.getString(), source.getNullableBytes());
-                    case EPHEMERAL ->
-                        state = state.withOwner(source.getString(), source.getString(), member(source));
+                    case EPHEMERAL -> state = state.withOwner(source.getString(), source.getString(), member(source));
                     case TICKET -> tickets.add(new Ticket(source.getLong(), member(source)));
                     case LOCK -> {
                         state = state.withLock(source.getString(), new LockQueue(tickets, source.getLong()));

@@ -3,4 +3,3 @@
 package carousel.text.wire;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -47,7 +47,8 @@ public final class RaftLedger {
         }
 
         private static Session read(Decoder in) {
-            return new Session(in.getLong(), new ReplicaMember(Addresses.read(in), in.getLong()), in.getLong(), in.getLong());
+            return new Session(
+                    in.getLong(), new ReplicaMember(Addresses.read(in), in.getLong()), in.getLong(), in.getLong());
         }
     }
 

@@ -26,7 +26,8 @@ public record VoterConfiguration(
         int version)
         implements Payload {
     /** The configuration of an empty log. It has no seats, so it never has a majority. */
-    public static final VoterConfiguration NONE = new VoterConfiguration(Lineage.NONE, 0, Voters.NONE, new TreeMap<>(), false, 0);
+    public static final VoterConfiguration NONE =
+            new VoterConfiguration(Lineage.NONE, 0, Voters.NONE, new TreeMap<>(), false, 0);
 
     public boolean isNone() {
         return lineage.isNone();

@@ -170,7 +170,12 @@ public sealed interface RaftMessage {
      * @param isLast whether this message completes that answer
      */
     record Append(
-            LogPosition previous, List<RaftEntry> entries, long commitIndex, long lastIndex, long recipient, boolean isLast)
+            LogPosition previous,
+            List<RaftEntry> entries,
+            long commitIndex,
+            long lastIndex,
+            long recipient,
+            boolean isLast)
             implements RaftMessage {
         @Override
         public Type type() {
@@ -264,7 +269,8 @@ public sealed interface RaftMessage {
      *
      * @param configuration the leader's latest configuration; other senders pass {@link VoterConfiguration#NONE}
      */
-    record ReadReply(Read read, long identity, long lastIndex, VoterConfiguration configuration) implements RaftMessage {
+    record ReadReply(Read read, long identity, long lastIndex, VoterConfiguration configuration)
+            implements RaftMessage {
         @Override
         public Type type() {
             return Type.READ_REPLY;
@@ -361,7 +367,10 @@ public sealed interface RaftMessage {
             case READ -> new Read(in.getLong(), in.getLong());
             case READ_REPLY ->
                 new ReadReply(
-                        new Read(in.getLong(), in.getLong()), in.getLong(), in.getLong(), VoterConfiguration.readFields(in));
+                        new Read(in.getLong(), in.getLong()),
+                        in.getLong(),
+                        in.getLong(),
+                        VoterConfiguration.readFields(in));
             case PULL -> new Pull(in.getLong(), in.getLong(), in.getBoolean(), in.getLong(), in.getLong());
             case CHUNK -> new Chunk(in.getLong(), in.getInt(), in.getBoolean(), in.getBytes());
             case CHANGE_VOTERS -> new ChangeVoters(in.getInt(), in.getBoolean(), in.getInt());

@@ -46,7 +46,8 @@ public sealed interface Release02Message {
             implements Release02Message {
         @Override
         public ByteBuffer encode() {
-            Encoder out = Addresses.write(new Encoder(256).putByte(2), initiator).putLong(number);
+            Encoder out =
+                    Addresses.write(new Encoder(256).putByte(2), initiator).putLong(number);
             position.write(out);
             out.putList(
                     applied.entrySet(),
@@ -90,12 +91,7 @@ public sealed interface Release02Message {
             return switch (in.getByte()) {
                 case 0 -> new Begin(in.getLong());
                 case 1 ->
-                    new Have(
-                            Addresses.read(in),
-                            in.getLong(),
-                            LogPosition.read(in),
-                            in.getLong(),
-                            in.hasRemaining());
+                    new Have(Addresses.read(in), in.getLong(), LogPosition.read(in), in.getLong(), in.hasRemaining());
                 case 2 -> readTransfer(in);
                 case 3 -> new Command(in.getLong(), in.getLong(), in.rest());
                 case 4 -> new Received(in.getLong());
@@ -113,6 +109,7 @@ public sealed interface Release02Message {
         Map<Author, Long> applied = new HashMap<>();
         in.getList(from -> Map.entry(new Author(Addresses.read(from), from.getLong()), from.getLong()))
                 .forEach(entry -> applied.put(entry.getKey(), entry.getValue()));
-        return new Transfer(initiator, number, position, applied, in.getRaw(in.rest().remaining()));
+        return new Transfer(
+                initiator, number, position, applied, in.getRaw(in.rest().remaining()));
     }
 }

@@ -159,8 +159,8 @@ final class Eligibility {
         Lineage lineage = new Lineage(latest.lineage().origin(), generation);
         return seats.size() < latest.majority()
                 ? null
-                : Plan.unanimous(
-                        new VoterConfiguration(lineage, newStampBase(), latest.voters(), seats, false, latest.version()));
+                : Plan.unanimous(new VoterConfiguration(
+                        lineage, newStampBase(), latest.voters(), seats, false, latest.version()));
     }
 
     /** Seats this member if it may vote, and one suitable member of each further node. */

@@ -41,7 +41,8 @@ public final class GroupReplica implements Replica {
     /** The number of tasks after which the protocol sends its output even if more tasks are queued. */
     private static final int MAX_BATCH = 512;
 
-    private static final ReplicaDiagnosis CLOSED = new ReplicaDiagnosis(State.CLOSED, "This member has left its group.");
+    private static final ReplicaDiagnosis CLOSED =
+            new ReplicaDiagnosis(State.CLOSED, "This member has left its group.");
 
     private final ReplicaSettings settings;
     private final Environment environment;

@@ -97,7 +97,8 @@ final class Release02Protocol {
             return null;
         }
         if (isAvailable) {
-            return new ReplicaDiagnosis(State.AVAILABLE, "The member is available, with the protocol of release 0.2.0.");
+            return new ReplicaDiagnosis(
+                    State.AVAILABLE, "The member is available, with the protocol of release 0.2.0.");
         }
         return hasMajority()
                 ? ReplicaDiagnosis.CATCHING_UP

@@ -13,9 +13,11 @@ import java.util.Set;
 record ReplicaDiagnosis(State state, String reason) {
     static final ReplicaDiagnosis AVAILABLE = new ReplicaDiagnosis(State.AVAILABLE, "The member is available.");
     static final ReplicaDiagnosis STARTING = new ReplicaDiagnosis(State.JOINING, "The member is starting.");
-    static final ReplicaDiagnosis CATCHING_UP = new ReplicaDiagnosis(State.JOINING, "The member is catching up with the group.");
+    static final ReplicaDiagnosis CATCHING_UP =
+            new ReplicaDiagnosis(State.JOINING, "The member is catching up with the group.");
 
-    private static final ReplicaDiagnosis ELECTING = new ReplicaDiagnosis(State.JOINING, "The group is electing a leader.");
+    private static final ReplicaDiagnosis ELECTING =
+            new ReplicaDiagnosis(State.JOINING, "The group is electing a leader.");
     private static final String REMEDY =
             " Call continueAfterLoss() to continue with the newest remaining state, or restart all members without"
                     + " their data to begin with an empty state.";
@@ -94,7 +96,8 @@ record ReplicaDiagnosis(State state, String reason) {
                             + (others.isEmpty() ? "" : " " + String.join(" ", others)));
         }
         if (!consensus.peers.haveAllReported()) {
-            return new ReplicaDiagnosis(State.JOINING, "The group cannot start until all of its members have responded.");
+            return new ReplicaDiagnosis(
+                    State.JOINING, "The group cannot start until all of its members have responded.");
         }
         return candidacy.hasSeenState() && !candidacy.areAllVotersPresent()
                 ? new ReplicaDiagnosis(

@@ -86,7 +86,8 @@ final class SeatPlanner {
         return current.isChanging() ? current.withSeat(peer.node(), peer.identity()) : current.withChanging(true);
     }
 
-    private static @Nullable VoterConfiguration apply(VoterConfiguration current, ChangeVoters change, List<Peer> caughtUp) {
+    private static @Nullable VoterConfiguration apply(
+            VoterConfiguration current, ChangeVoters change, List<Peer> caughtUp) {
         List<Integer> nodes = current.voters().nodes();
         if (nodes.isEmpty() || nodes.contains(change.node()) == change.isAddition()) {
             return null;

@@ -55,7 +55,11 @@ final class StoreWriter {
      * @param commitIndex an index that was committed when the entries were written
      */
     record Loaded(
-            @Nullable Metadata metadata, RaftLedger ledger, long snapshotBytes, List<RaftEntry> entries, long commitIndex) {}
+            @Nullable Metadata metadata,
+            RaftLedger ledger,
+            long snapshotBytes,
+            List<RaftEntry> entries,
+            long commitIndex) {}
 
     /** A snapshot that is being written. */
     static final class Draft {
@@ -359,7 +363,8 @@ final class StoreWriter {
                 failure -> host.fail("state machine", failure));
     }
 
-    private void writeAll(Draft draft, byte[] header, ChunkedSnapshots.Snapshot snapshot, Runnable then) throws IOException {
+    private void writeAll(Draft draft, byte[] header, ChunkedSnapshots.Snapshot snapshot, Runnable then)
+            throws IOException {
         for (byte[] chunk = header; chunk != null; chunk = snapshot.nextChunk()) {
             if (isStopped) {
                 return;

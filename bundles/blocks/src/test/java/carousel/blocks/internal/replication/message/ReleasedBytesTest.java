@@ -108,7 +108,18 @@ class ReleasedBytesTest {
         LogPosition other = new LogPosition(16, 17);
         return Stream.<RaftMessage>of(
                         new RaftMessage.Report(
-                                1, 2, Voters.anyNodes(3), CONFIGURATION, true, POSITION, 5, false, true, false, other, 6),
+                                1,
+                                2,
+                                Voters.anyNodes(3),
+                                CONFIGURATION,
+                                true,
+                                POSITION,
+                                5,
+                                false,
+                                true,
+                                false,
+                                other,
+                                6),
                         new RaftMessage.VoteRequest(1, 2, POSITION, other, true, List.of(5L, 6L)),
                         new RaftMessage.Vote(1, 2, 3),
                         new RaftMessage.Requests(List.of(command)),
@@ -158,12 +169,16 @@ class ReleasedBytesTest {
                 .toList();
         assertEquals(expected, encoded.toList());
         assertEquals(
-                expected, expected.stream().map(ByteBuffer::duplicate).map(recode).toList());
+                expected,
+                expected.stream().map(ByteBuffer::duplicate).map(recode).toList());
     }
 
     @Test
     void keepsTheMessages() {
-        check(MESSAGES, messages(), bytes -> Objects.requireNonNull(Envelope.decode(bytes)).encode());
+        check(
+                MESSAGES,
+                messages(),
+                bytes -> Objects.requireNonNull(Envelope.decode(bytes)).encode());
     }
 
     @Test
@@ -176,6 +191,9 @@ class ReleasedBytesTest {
 
     @Test
     void keepsTheLedger() {
-        check(LEDGER, ledger(), bytes -> ByteBuffer.wrap(RaftLedger.decode(array(bytes)).encode()));
+        check(
+                LEDGER,
+                ledger(),
+                bytes -> ByteBuffer.wrap(RaftLedger.decode(array(bytes)).encode()));
     }
 }

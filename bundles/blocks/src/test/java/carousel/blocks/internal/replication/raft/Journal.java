@@ -101,7 +101,8 @@ final class Journal implements Machine {
             chunks.add(new Encoder(256)
                     .putList(
                             members,
-                            (member, out) -> Addresses.write(out, member.address()).putLong(member.incarnation()))
+                            (member, out) ->
+                                    Addresses.write(out, member.address()).putLong(member.incarnation()))
                     .putList(
                             events.subList(first, Math.min(events.size(), first + EVENTS_PER_CHUNK)),
                             (event, out) -> out.putLong(event.stamp()).putLong(event.command()))
