@@ -172,7 +172,7 @@ public class SimulatedGroup {
         }
     }
 
-    /** Runs some steps, and sometimes partitions or heals a cluster of three nodes. */
+    /** Runs some steps, and sometimes partitions or heals the nodes 1 to 3. Any further nodes stay with node 3. */
     public final void stepWithRandomPartitions(Random source) {
         List<List<Set<Integer>>> layouts = List.of(
                 List.of(Set.of(1, 2, 3)),
@@ -181,7 +181,17 @@ public class SimulatedGroup {
                 List.of(Set.of(1), Set.of(2), Set.of(3)));
         steps(source.nextInt(40));
         if (source.nextInt(4) == 0) {
-            change(layouts.get(source.nextInt(layouts.size())));
+            Set<Integer> further = new HashSet<>();
+            nodes.subList(3, nodes.size()).forEach(node -> further.add(node.id));
+            List<Set<Integer>> partitions = new ArrayList<>();
+            for (Set<Integer> side : layouts.get(source.nextInt(layouts.size()))) {
+                Set<Integer> partition = new HashSet<>(side);
+                if (side.contains(3)) {
+                    partition.addAll(further);
+                }
+                partitions.add(partition);
+            }
+            change(partitions);
         }
     }
 
