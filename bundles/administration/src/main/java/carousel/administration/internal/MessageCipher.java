@@ -2,20 +2,13 @@ package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
 import carousel.api.os.FileErrors;
+import carousel.text.wire.AesGcm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.List;
-import javax.crypto.Cipher;
-import javax.crypto.Mac;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,20 +20,11 @@ final class MessageCipher {
     private static final int MIN_KEY_BYTES = 128;
 
     private static final int MAX_KEY_BYTES = 4096;
-    private static final int NONCE_BYTES = 12;
-    private static final int TAG_BYTES = 16;
 
-    private final SecretKeySpec key;
-    private final SecureRandom nonces = new SecureRandom();
+    private final AesGcm cipher;
 
     MessageCipher(byte[] secret) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(secret, mac.getAlgorithm()));
-            key = new SecretKeySpec(mac.doFinal("carousel.administration 1".getBytes(StandardCharsets.UTF_8)), "AES");
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("The JVM does not provide HMAC-SHA256", e);
-        }
+        cipher = new AesGcm(secret, "carousel.administration 1");
     }
 
     static MessageCipher read(Path file) throws AdministrationException {
@@ -63,38 +47,17 @@ final class MessageCipher {
     }
 
     ByteBuffer encrypt(GroupMember sender, ByteBuffer message) {
-        byte[] nonce = new byte[NONCE_BYTES];
-        nonces.nextBytes(nonce);
-        try {
-            byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, sender, nonce).doFinal(PeerFields.array(message));
-            return ByteBuffer.allocate(NONCE_BYTES + encrypted.length)
-                    .put(nonce)
-                    .put(encrypted)
-                    .flip();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("The JVM does not provide AES-GCM", e);
-        }
+        return ByteBuffer.wrap(cipher.encrypt(PeerFields.array(message), context(sender)));
     }
 
     /** Decrypts a message. Returns null unless this sender encrypted it with this key. */
     @Nullable
     ByteBuffer decrypt(GroupMember sender, ByteBuffer encrypted) {
-        if (encrypted.remaining() < NONCE_BYTES + TAG_BYTES) {
-            return null;
-        }
-        byte[] bytes = PeerFields.array(encrypted);
-        try {
-            return ByteBuffer.wrap(cipher(Cipher.DECRYPT_MODE, sender, Arrays.copyOf(bytes, NONCE_BYTES))
-                    .doFinal(bytes, NONCE_BYTES, bytes.length - NONCE_BYTES));
-        } catch (GeneralSecurityException e) {
-            return null;
-        }
+        byte[] message = cipher.decrypt(PeerFields.array(encrypted), context(sender));
+        return message == null ? null : ByteBuffer.wrap(message);
     }
 
-    private Cipher cipher(int mode, GroupMember sender, byte[] nonce) throws GeneralSecurityException {
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
-        cipher.updateAAD(PeerFields.encodeMembers(List.of(sender)));
-        return cipher;
+    private static byte[] context(GroupMember sender) {
+        return PeerFields.array(PeerFields.encodeMembers(List.of(sender)));
     }
 }
