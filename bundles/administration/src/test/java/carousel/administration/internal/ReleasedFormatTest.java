@@ -62,7 +62,7 @@ class ReleasedFormatTest {
     void readsAReleasedCatalogue(@TempDir Path directory) throws Exception {
         ByteBuffer released = bytes("1f8b08000000000000ff63600001e61740820988d9924af3527252812c96e28cfc029094a19e014832318901"
                         + "552973716a09884accc901528c20b58cd920b9c34bd054b296e641d596a72621d4020021cf4f9d7b000000");
-        Files.write(directory.resolve("catalogue"), released.array());
+        Files.write(directory.resolve("catalogue"), PeerFields.array(released));
         assertEquals(ENTRIES, new CatalogueStore(directory).open());
     }
 

@@ -53,12 +53,12 @@ class ConsolePeersTest {
         });
         new Thread(call).start();
         while (!call.isDone() && !group.step()) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
         fault.run();
         while (!call.isDone()) {
             group.settle();
-            Thread.yield();
+            Thread.onSpinWait();
         }
         group.settle();
         return call.get();

@@ -89,7 +89,7 @@ class QuorumPredictionTest {
                 count.ringFormed(rest, RingId.NONE);
                 count.recount();
                 assertEquals(count.isQuorate(), predicted.isQuorate(), predicted::toString);
-                wonTies += predicted.isQuorate() && !predicted.hasEnoughVotes() ? 1 : 0;
+                wonTies += (predicted.isQuorate() && !predicted.hasEnoughVotes()) ? 1 : 0;
             }
         }
         assertTrue(wonTies > 0);
@@ -97,11 +97,11 @@ class QuorumPredictionTest {
 
     private static void compareAllPartitions(VoteSettings settings, long deviceVotes, boolean hasDeviceVote) {
         List<Integer> all = settings.nodeIds();
-        for (int subset = 1; subset < 1 << all.size(); subset++) {
+        for (int subset = 1; subset < (1 << all.size()); subset++) {
             List<Integer> ring = new ArrayList<>();
             QuorumPrediction shrunk = predict(settings, deviceVotes, all, hasDeviceVote);
             for (int id : all) {
-                if ((subset & 1 << (id - 1)) != 0) {
+                if ((subset & (1 << (id - 1))) != 0) {
                     ring.add(id);
                 } else {
                     shrunk = shrunk.without(id);
