@@ -98,7 +98,12 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
 
     /** @param joiner joins the administration process group with the given listener */
     AuthenticatedPeers(Function<GroupListener, CpgSession> joiner, MessageCipher cipher, RandomGenerator random) {
-        this(joiner, (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS).execute(task), cipher, random);
+        this(
+                joiner,
+                (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS)
+                        .execute(task),
+                cipher,
+                random);
     }
 
     AuthenticatedPeers(
@@ -185,7 +190,9 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     }
 
     private static SortedMap<GroupMember, PeerReply> awaitReplies(
-            PendingRequests<GroupMember, PeerReply>.Request pending, Collection<GroupMember> receivers, Duration timeout)
+            PendingRequests<GroupMember, PeerReply>.Request pending,
+            Collection<GroupMember> receivers,
+            Duration timeout)
             throws InterruptedException {
         try (pending) {
             // Receivers that have not replied are reported as failed below.
@@ -206,7 +213,8 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         Stamp stamp = new Stamp(incarnation, ++sent);
         if (session != null && sendQueue != null) {
             sendQueue.send(cipher.encrypt(
-                    session.self(), stamp.write(new Encoder()).putBytes(body.toBuffer()).toBuffer()));
+                    session.self(),
+                    stamp.write(new Encoder()).putBytes(body.toBuffer()).toBuffer()));
         }
         return stamp;
     }

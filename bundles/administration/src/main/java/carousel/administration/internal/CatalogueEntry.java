@@ -59,7 +59,10 @@ sealed interface CatalogueEntry {
 
         @Override
         public Encoder write(Encoder out) {
-            out.putString(value == null ? "unset" : "set").putString(group).putString(pid).putString(key);
+            out.putString(value == null ? "unset" : "set")
+                    .putString(group)
+                    .putString(pid)
+                    .putString(key);
             return value == null ? out : out.putString(value);
         }
     }
@@ -76,7 +79,8 @@ sealed interface CatalogueEntry {
         String kind = bytes.getString();
         return switch (kind) {
             case "bundle" -> new Deployed(revision, bytes.getString(), bytes.getString(), bytes.getString());
-            case "set" -> new Setting(revision, bytes.getString(), bytes.getString(), bytes.getString(), bytes.getString());
+            case "set" ->
+                new Setting(revision, bytes.getString(), bytes.getString(), bytes.getString(), bytes.getString());
             case "unset" -> new Setting(revision, bytes.getString(), bytes.getString(), bytes.getString(), null);
             default -> throw new IllegalArgumentException("unknown entry type \"" + kind + "\"");
         };

@@ -123,7 +123,8 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         }
     }
 
-    private PeerReply handle(GroupMember sender, PeerRequest request) throws AdministrationException, InterruptedException {
+    private PeerReply handle(GroupMember sender, PeerRequest request)
+            throws AdministrationException, InterruptedException {
         if (request instanceof PeerRequest.Latest) {
             return PeerReply.of(new Encoder().putLong(catalogue.latestMillis()).toBuffer());
         } else if (request instanceof PeerRequest.Adopt adopt) {
@@ -186,7 +187,8 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         return runBundles();
     }
 
-    private PeerReply adopt(List<? extends CatalogueEntry> entries) throws AdministrationException, InterruptedException {
+    private PeerReply adopt(List<? extends CatalogueEntry> entries)
+            throws AdministrationException, InterruptedException {
         List<CatalogueEntry> adopted = catalogue.merge(entries);
         try {
             if (!adopted.isEmpty() || !isSaved) {

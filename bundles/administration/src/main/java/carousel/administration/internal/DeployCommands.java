@@ -103,10 +103,12 @@ public final class DeployCommands {
         String name = arguments.operands().get(0);
         ReplyPrinter report = ReplyPrinter.of(node, arguments.isJson());
         ChangeOutcome outcome = administration.initiator().undeploy(name, member -> report.line(member, "removed"));
-        ReplyPrinter.of(node, arguments.isJson()).outcome(name, "undeployed", new JsonObject().with("bundle", name), outcome);
+        ReplyPrinter.of(node, arguments.isJson())
+                .outcome(name, "undeployed", new JsonObject().with("bundle", name), outcome);
     }
 
-    private static void list(Initiator initiator, ReplyPrinter report) throws AdministrationException, InterruptedException {
+    private static void list(Initiator initiator, ReplyPrinter report)
+            throws AdministrationException, InterruptedException {
         List<JsonObject> bundles = new ArrayList<>();
         for (Deployed bundle : initiator.catalogue().bundles()) {
             Map<GroupMember, PeerReply> replies = initiator.inspect(bundle.name());

@@ -61,7 +61,8 @@ final class Initiator {
         return new Rollout(peers, nodes(), stepTimeout, change).run(file.content(), isQuorate, progress);
     }
 
-    ChangeOutcome undeploy(String name, Consumer<GroupMember> progress) throws AdministrationException, InterruptedException {
+    ChangeOutcome undeploy(String name, Consumer<GroupMember> progress)
+            throws AdministrationException, InterruptedException {
         EntryRevision revision = nextRevision();
         Deployed present = catalogue
                 .bundle(name)
@@ -85,7 +86,8 @@ final class Initiator {
     }
 
     /** Removes the given keys from a configuration, or all of its keys if the list is empty. */
-    ChangeOutcome unset(String group, String pid, List<String> keys) throws AdministrationException, InterruptedException {
+    ChangeOutcome unset(String group, String pid, List<String> keys)
+            throws AdministrationException, InterruptedException {
         EntryRevision revision = nextRevision();
         Map<String, String> present = catalogue.configurations(List.of(group)).get(pid);
         if (present == null) {

@@ -69,7 +69,8 @@ record ReplyPrinter(ClusterNodes names, boolean json) {
      *
      * @param participle the word for success, such as "deployed"
      */
-    void outcome(String subject, String participle, JsonObject object, ChangeOutcome outcome) throws AdministrationException {
+    void outcome(String subject, String participle, JsonObject object, ChangeOutcome outcome)
+            throws AdministrationException {
         Map<GroupMember, PeerReply> replies = outcome.replies();
         replies.forEach((node, reply) -> error(node.nodeId(), reply.problem()));
         object(object.with("changed", outcome.isAdopted())

@@ -48,7 +48,10 @@ final class Rollout {
 
     private boolean sendAndCheck(ByteBuffer jar) throws InterruptedException {
         for (int offset = 0; offset < jar.limit(); offset += CatalogueStore.CHUNK_BYTES) {
-            if (!step(nodes, new PeerRequest.Chunk(jar.slice(offset, Math.min(CatalogueStore.CHUNK_BYTES, jar.limit() - offset))))) {
+            if (!step(
+                    nodes,
+                    new PeerRequest.Chunk(
+                            jar.slice(offset, Math.min(CatalogueStore.CHUNK_BYTES, jar.limit() - offset))))) {
                 return false;
             }
         }
@@ -88,8 +91,8 @@ final class Rollout {
         SortedMap<GroupMember, PeerReply> received =
                 peers.requestIfConnectedSince(beginning, nodes, new PeerRequest.Adopt(List.of(change)), stepTimeout);
         if (received == null) {
-            replies.replaceAll(
-                    (node, reply) -> PeerReply.failed("a node was disconnected during the change; run the command again"));
+            replies.replaceAll((node, reply) ->
+                    PeerReply.failed("a node was disconnected during the change; run the command again"));
             return false;
         }
         AuthenticatedPeers.requireKnownOutcome(received);

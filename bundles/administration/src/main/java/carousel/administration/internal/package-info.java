@@ -7,4 +7,3 @@
 package carousel.administration.internal;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -39,7 +39,8 @@ public final class FakeNode implements BundleRunner, Configurations {
     private final List<String> events;
     private final CommandProcessorImpl shell = new CommandProcessorImpl();
 
-    FakeNode(SimulatedGroup group, int id, String key, Path directory, List<String> events) throws AdministrationException {
+    FakeNode(SimulatedGroup group, int id, String key, Path directory, List<String> events)
+            throws AdministrationException {
         this.id = id;
         this.events = events;
         isQuorate = () -> group.ring(id).stream().filter(member -> member <= 3).count() >= 2;

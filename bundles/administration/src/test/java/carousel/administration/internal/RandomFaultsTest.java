@@ -108,18 +108,24 @@ class RandomFaultsTest extends ThreeNodes {
 
     /** Returns whether a node has the catalogue of each node in its ring, and runs a bundle that any of them runs. */
     private boolean agreesWithItsRing(FakeNode node) {
-        int id = NODES.stream().filter(each -> node(each).equals(node)).findFirst().orElseThrow();
+        int id = NODES.stream()
+                .filter(each -> node(each).equals(node))
+                .findFirst()
+                .orElseThrow();
         return group.ring(id).stream()
                 .filter(NODES::contains)
                 .map(this::node)
-                .allMatch(other -> entries(other).equals(entries(node)) && other.version().equals(node.version()));
+                .allMatch(other ->
+                        entries(other).equals(entries(node)) && other.version().equals(node.version()));
     }
 
     /** Waits until all nodes have rejoined, have handled all earlier messages, and have equal catalogues. */
     private void awaitQuiet() throws InterruptedException {
         await(List.of(true, true, true), node -> {
             try {
-                return node.initiator.nodes().size() == 3 && isUndisturbed(node) && entries(node).equals(entries(node(1)));
+                return node.initiator.nodes().size() == 3
+                        && isUndisturbed(node)
+                        && entries(node).equals(entries(node(1)));
             } catch (AdministrationException notJoinedYet) {
                 return false;
             } catch (InterruptedException e) {
@@ -129,7 +135,8 @@ class RandomFaultsTest extends ThreeNodes {
     }
 
     private static boolean isUndisturbed(FakeNode node) throws InterruptedException {
-        Map<GroupMember, PeerReply> replies = node.peers.request(node.peers.all(), new PeerRequest.Latest(), Duration.ofSeconds(30));
+        Map<GroupMember, PeerReply> replies =
+                node.peers.request(node.peers.all(), new PeerRequest.Latest(), Duration.ofSeconds(30));
         return replies.size() == 3 && replies.values().stream().allMatch(PeerReply::isDone);
     }
 
@@ -138,10 +145,18 @@ class RandomFaultsTest extends ThreeNodes {
     }
 
     private static String deployedVersion(FakeNode node) {
-        return node.participant.catalogue().bundle("orders").map(CatalogueEntry.Deployed::version).orElse("");
+        return node.participant
+                .catalogue()
+                .bundle("orders")
+                .map(CatalogueEntry.Deployed::version)
+                .orElse("");
     }
 
     private static String setting(FakeNode node) {
-        return String.valueOf(node.participant.catalogue().configurations(List.of("all")).getOrDefault("orders", Map.of()).get("a"));
+        return String.valueOf(node.participant
+                .catalogue()
+                .configurations(List.of("all"))
+                .getOrDefault("orders", Map.of())
+                .get("a"));
     }
 }

@@ -33,13 +33,17 @@ class ReleasedFormatTest {
 
     @Test
     void requestsAreUnchanged() {
-        assertFormat(new PeerRequest.Begin(BUNDLE), "00000005626567696e0000002b00000000000003e8000000020000000662756e646c650000000473686f7000"
+        assertFormat(
+                new PeerRequest.Begin(BUNDLE),
+                "00000005626567696e0000002b00000000000003e8000000020000000662756e646c650000000473686f7000"
                         + "000003312e30000000026162");
         assertFormat(new PeerRequest.Chunk(bytes("0102")), "000000057069656365000000020102");
         assertFormat(new PeerRequest.Check(), "00000005636865636b");
         assertFormat(new PeerRequest.Apply(), "000000056170706c79");
         assertFormat(new PeerRequest.End(1000), "00000003656e6400000000000003e8");
-        assertFormat(new PeerRequest.Adopt(ENTRIES), "0000000561646f70740000007b00000000000003e8000000020000000662756e646c650000000473686f7000"
+        assertFormat(
+                new PeerRequest.Adopt(ENTRIES),
+                "0000000561646f70740000007b00000000000003e8000000020000000662756e646c650000000473686f7000"
                         + "000003312e3000000002616200000000000003e8000000020000000373657400000003616c6c000000017000"
                         + "0000016b00000002c3a400000000000003e80000000200000005756e73657400000003776562000000017000"
                         + "0000016b");
@@ -60,7 +64,8 @@ class ReleasedFormatTest {
 
     @Test
     void readsAReleasedCatalogue(@TempDir Path directory) throws Exception {
-        ByteBuffer released = bytes("1f8b08000000000000ff63600001e61740820988d9924af3527252812c96e28cfc029094a19e014832318901"
+        ByteBuffer released =
+                bytes("1f8b08000000000000ff63600001e61740820988d9924af3527252812c96e28cfc029094a19e014832318901"
                         + "552973716a09884accc901528c20b58cd920b9c34bd054b296e641d596a72621d4020021cf4f9d7b000000");
         Files.write(directory.resolve("catalogue"), PeerFields.array(released));
         assertEquals(ENTRIES, new CatalogueStore(directory).open());
@@ -68,7 +73,8 @@ class ReleasedFormatTest {
 
     @Test
     void decryptsAReleasedMessage() {
-        ByteBuffer released = bytes("66a37e5be79ff66976d4c34c5bc11b679f0f8f52dbb7eb087dd8f63cfc528f84e6eb2fe164fc74de94a9012d"
+        ByteBuffer released =
+                bytes("66a37e5be79ff66976d4c34c5bc11b679f0f8f52dbb7eb087dd8f63cfc528f84e6eb2fe164fc74de94a9012d"
                         + "c34d228c197b8e51d8c6d3116804bea8");
         assertEquals(
                 bytes("000000000000000600000000000000010000000c000000010000000000000006"),

@@ -197,7 +197,8 @@ class RolloutTest extends ThreeNodes {
         mayStart.release();
         await(List.of(true, true, true), node -> recorded.size() > before);
         endSession(1);
-        Throwable failure = assertThrows(ExecutionException.class, deployment::get).getCause();
+        Throwable failure =
+                assertThrows(ExecutionException.class, deployment::get).getCause();
         assertTrue(String.valueOf(failure).contains("may or may not"), String.valueOf(failure));
         awaitVersions("1", "1", "1");
     }
@@ -247,7 +248,8 @@ class RolloutTest extends ThreeNodes {
 
     /** Of more than one piece. */
     private static BundleFile file(String version) {
-        return new BundleFile("orders", version, StandardCharsets.UTF_8.encode(version.repeat(CatalogueStore.CHUNK_BYTES + 7)));
+        return new BundleFile(
+                "orders", version, StandardCharsets.UTF_8.encode(version.repeat(CatalogueStore.CHUNK_BYTES + 7)));
     }
 
     private Path jarOnNode2(String version) {

@@ -44,8 +44,9 @@ import org.slf4j.LoggerFactory;
         service = {ClusterComponent.class, QuorumListener.class},
         immediate = true)
 public final class ClusterComponent implements QuorumListener {
-    public static final String NOT_MANAGED = "\"carousel cluster\" does not manage this node. Create a cluster with \"carousel"
-            + " cluster init\", or take over the existing one with \"carousel cluster adopt\".";
+    public static final String NOT_MANAGED =
+            "\"carousel cluster\" does not manage this node. Create a cluster with \"carousel"
+                    + " cluster init\", or take over the existing one with \"carousel cluster adopt\".";
 
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
@@ -151,12 +152,15 @@ public final class ClusterComponent implements QuorumListener {
                     "The node does not run with its current files. Run \"corosync-cfgtool -R\" first.");
         }
         NodeIdentity identity = NodeIdentity.generate();
-        Revision revision =
-                Revision.first(text, key, new ClusterMember(nodeId, identity.fingerprint(), ClusterMember.Role.VOTER), port);
+        Revision revision = Revision.first(
+                text, key, new ClusterMember(nodeId, identity.fingerprint(), ClusterMember.Role.VOTER), port);
         if (token != null) {
             try (JoinClient client = new JoinClient(address, port, token, identity)) {
                 revision = client.request(
-                                AdmissionRequest.Kind.ADOPT, revision.name(nodeId), List.of(), Edits.filesDigest(text, key))
+                                AdmissionRequest.Kind.ADOPT,
+                                revision.name(nodeId),
+                                List.of(),
+                                Edits.filesDigest(text, key))
                         .granted();
             }
         }

@@ -19,7 +19,8 @@ import java.util.Optional;
  *
  * @param problems the local node's problems, apart from those in its reply
  */
-public record ClusterStatus(MemberReplies replies, int localId, NodeRuntime.Ring ring, int validTokens, List<String> problems) {
+public record ClusterStatus(
+        MemberReplies replies, int localId, NodeRuntime.Ring ring, int validTokens, List<String> problems) {
     private static final String CURRENT = "current";
 
     /**

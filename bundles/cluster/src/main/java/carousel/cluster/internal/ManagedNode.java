@@ -124,14 +124,16 @@ public final class ManagedNode implements AutoCloseable {
     private void serveMember(TlsConnection connection, Runnable authenticated) throws IOException {
         Revision current = participant.committed();
         if (!current.trusts(connection.fingerprint())) {
-            connection.receive(in -> "", AdmissionRequest.MAX_BYTES); // Closing with unread data would discard the reply.
+            connection.receive(
+                    in -> "", AdmissionRequest.MAX_BYTES); // Closing with unread data would discard the reply.
             connection.send(MemberReply.unknownSender(current.sequence()));
             recovery.within(MAX_RETRY_MILLIS); // The peer may have joined while this node was away.
             return;
         }
         authenticated.run();
         while (true) {
-            connection.send(handle(connection.fingerprint(), connection.receive(MemberRequest::read, ClusterCodec.MAX_BYTES)));
+            connection.send(
+                    handle(connection.fingerprint(), connection.receive(MemberRequest::read, ClusterCodec.MAX_BYTES)));
         }
     }
 
@@ -147,7 +149,8 @@ public final class ManagedNode implements AutoCloseable {
         return reply;
     }
 
-    public Revision change(ChangeCoordinator.Edit edit, ChangeOptions options, Consumer<String> output) throws ClusterException {
+    public Revision change(ChangeCoordinator.Edit edit, ChangeOptions options, Consumer<String> output)
+            throws ClusterException {
         if (!commandPermit.tryAcquire()) {
             throw new ClusterException(ChangeParticipant.CONCURRENT_CHANGE);
         }
@@ -274,7 +277,8 @@ public final class ManagedNode implements AutoCloseable {
     /** Queries all members, and prompts the recovery if one of them is outdated. */
     private ClusterStatus query() {
         Revision current = participant.committed();
-        MemberReplies replies = network.call(current, current.memberIds(), MemberRequest.of(MemberRequest.Kind.STATUS, current));
+        MemberReplies replies =
+                network.call(current, current.memberIds(), MemberRequest.of(MemberRequest.Kind.STATUS, current));
 
         List<String> problems = new ArrayList<>(listenerProblems);
         String problem = recoveryProblem;

@@ -95,7 +95,8 @@ record InstalledDistribution(Path home, Duration timeout) {
     }
 
     private static String timeoutMessage(Duration limit, String... command) {
-        return "\"" + String.join(" ", command) + "\" did not finish within " + limit.toSeconds() + " s and was killed.";
+        return "\"" + String.join(" ", command) + "\" did not finish within " + limit.toSeconds()
+                + " s and was killed.";
     }
 
     private static Program.Result execute(Duration limit, String... command) throws ClusterException {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param revision the configuration with the new member, or null after an error
  * @param isPrivate whether the member's corosync.conf is hidden from other users, so that the copy must be too
  */
-public record AdmissionReply(@Nullable Revision revision, boolean isPrivate, String error) implements ClusterCodec.Writer {
+public record AdmissionReply(@Nullable Revision revision, boolean isPrivate, String error)
+        implements ClusterCodec.Writer {
     @Override
     public void write(DataOutputStream out) throws IOException {
         ClusterCodec.writeOptional(out, revision);
@@ -24,7 +25,8 @@ public record AdmissionReply(@Nullable Revision revision, boolean isPrivate, Str
     }
 
     public static AdmissionReply read(DataInputStream in) throws IOException {
-        return new AdmissionReply(ClusterCodec.readOptional(in, Revision::read), in.readBoolean(), ClusterCodec.readText(in));
+        return new AdmissionReply(
+                ClusterCodec.readOptional(in, Revision::read), in.readBoolean(), ClusterCodec.readText(in));
     }
 
     /** Returns the revision, or throws the member's error. */

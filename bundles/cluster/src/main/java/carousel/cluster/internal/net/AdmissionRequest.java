@@ -12,7 +12,8 @@ import java.io.IOException;
  * @param addresses the new node's address on each link, separated by commas
  * @param filesDigest for an adoption, the result of {@link Edits#filesDigest} on the node
  */
-public record AdmissionRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest) implements ClusterCodec.Writer {
+public record AdmissionRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest)
+        implements ClusterCodec.Writer {
     public static final int MAX_BYTES = 4096;
 
     public enum Kind {

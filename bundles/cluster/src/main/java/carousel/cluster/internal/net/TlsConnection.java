@@ -43,7 +43,8 @@ public final class TlsConnection implements AutoCloseable {
     }
 
     /** Connects to a server, and checks its fingerprint before anything is sent. */
-    public static TlsConnection open(String address, int port, NodeIdentity identity, String fingerprint) throws IOException {
+    public static TlsConnection open(String address, int port, NodeIdentity identity, String fingerprint)
+            throws IOException {
         IOException failure = new UnknownHostException(address);
         for (InetAddress candidate : InetAddress.getAllByName(address)) {
             Socket socket = new Socket(java.net.Proxy.NO_PROXY);
@@ -81,7 +82,8 @@ public final class TlsConnection implements AutoCloseable {
     }
 
     /** Sends a request and returns the response. A timeout closes the connection, which also ends a blocked write. */
-    public <T> T exchange(ClusterCodec.Writer request, ClusterCodec.Reader<T> reader, Duration timeout) throws IOException {
+    public <T> T exchange(ClusterCodec.Writer request, ClusterCodec.Reader<T> reader, Duration timeout)
+            throws IOException {
         CompletableFuture<Boolean> deadline = closeAfter(socket, timeout);
         try {
             socket.setSoTimeout(0);

@@ -55,7 +55,9 @@ public final class Tokens {
     public synchronized void load() throws ClusterException {
         Bytes content = store.disk().read(store.tokenFile());
         try {
-            issued = content == null ? List.of() : ClusterCodec.decode(content, in -> ClusterCodec.readList(in, Issued::read));
+            issued = content == null
+                    ? List.of()
+                    : ClusterCodec.decode(content, in -> ClusterCodec.readList(in, Issued::read));
         } catch (IOException e) {
             throw new ClusterException(
                     "The join tokens in " + store.tokenFile() + " are ignored: " + e.getMessage() + ".");
@@ -125,7 +127,11 @@ public final class Tokens {
     }
 
     private void save(List<Issued> all) throws ClusterException {
-        store.disk().write(store.tokenFile(), ClusterCodec.encode(out -> ClusterCodec.writeList(out, all)), NodeStore.PRIVATE);
+        store.disk()
+                .write(
+                        store.tokenFile(),
+                        ClusterCodec.encode(out -> ClusterCodec.writeList(out, all)),
+                        NodeStore.PRIVATE);
         issued = all;
     }
 }

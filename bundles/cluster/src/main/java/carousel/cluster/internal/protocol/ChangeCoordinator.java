@@ -188,8 +188,8 @@ public final class ChangeCoordinator {
         String obstacle = "Another change was applied in the meantime.";
         try {
             Revision restored = successor(failed, previous);
-            MemberReplies status =
-                    agreement.send(MemberRequest.Kind.STATUS, failed, failure.byNode().keySet());
+            MemberReplies status = agreement.send(
+                    MemberRequest.Kind.STATUS, failed, failure.byNode().keySet());
             Revision decided = agreement.decide(status, restored, false);
             activate(agreement.send(MemberRequest.Kind.COMMIT, decided, status.succeeded()));
             if (decided.equals(restored)) {

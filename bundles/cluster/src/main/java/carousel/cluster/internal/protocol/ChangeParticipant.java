@@ -66,7 +66,9 @@ public final class ChangeParticipant {
             return MemberReply.unknownSender(snapshot.committed().sequence());
         }
         try {
-            return request.kind() == MemberRequest.Kind.STATUS ? status(snapshot, request) : execute(fingerprint, request);
+            return request.kind() == MemberRequest.Kind.STATUS
+                    ? status(snapshot, request)
+                    : execute(fingerprint, request);
         } catch (ClusterException e) {
             return new MemberReply(MemberReply.Result.REJECTED, e.reason(), progress(state), null);
         }

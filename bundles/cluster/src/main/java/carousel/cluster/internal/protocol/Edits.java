@@ -23,7 +23,8 @@ public final class Edits {
      * Adds a node without a vote, so that quorum does not depend on it before it runs. An unfinished join with the same
      * name and addresses is taken over.
      */
-    public static Revision join(Revision base, String name, List<String> addresses, String fingerprint, Set<Integer> ring)
+    public static Revision join(
+            Revision base, String name, List<String> addresses, String fingerprint, Set<Integer> ring)
             throws ClusterException {
         ListedNode.checkName(name);
         List<ListedNode> nodes = ListedNode.all(base.text());
@@ -87,7 +88,8 @@ public final class Edits {
     }
 
     /** Makes a member of a node that is already in the nodelist. */
-    public static Revision adopt(Revision base, String name, String filesDigest, String fingerprint) throws ClusterException {
+    public static Revision adopt(Revision base, String name, String filesDigest, String fingerprint)
+            throws ClusterException {
         int id = ListedNode.named(base.text(), name).id();
         if (!filesDigest.equals(filesDigest(base.text(), base.key()))) {
             throw new ClusterException("The settings in corosync.conf or the cluster key of " + name

@@ -36,7 +36,8 @@ public record MemberRequest(
     }
 
     public static MemberRequest of(Kind kind, Revision committed) {
-        return new MemberRequest(kind, committed.sequence(), 0, kind == Kind.COMMIT ? committed : null, ChangeOptions.NONE);
+        return new MemberRequest(
+                kind, committed.sequence(), 0, kind == Kind.COMMIT ? committed : null, ChangeOptions.NONE);
     }
 
     Revision requiredRevision() throws ClusterException {

@@ -31,7 +31,8 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
     }
 
     boolean hasMajority() {
-        return base().voterIds().stream().filter(status.succeeded()::contains).count() >= RevisionAgreement.majority(base());
+        return base().voterIds().stream().filter(status.succeeded()::contains).count()
+                >= RevisionAgreement.majority(base());
     }
 
     void check() throws ClusterException {

@@ -30,7 +30,8 @@ final class RevisionAgreement {
     private MemberReplies fetch() throws ClusterException {
         while (true) {
             Revision own = local.committed();
-            MemberReplies replies = network.call(own, own.memberIds(), MemberRequest.of(MemberRequest.Kind.STATUS, own));
+            MemberReplies replies =
+                    network.call(own, own.memberIds(), MemberRequest.of(MemberRequest.Kind.STATUS, own));
             if (!replies.where(reply -> reply.result() == MemberReply.Result.UNKNOWN_SENDER
                             && reply.progress().sequence() >= own.sequence())
                     .isEmpty()) {
@@ -97,14 +98,17 @@ final class RevisionAgreement {
         for (int attempt = 0; attempt < MAX_BALLOTS; attempt++) {
             long ballot = nextBallot(last);
             last = network.call(
-                    base, voters, new MemberRequest(MemberRequest.Kind.PREPARE, base.sequence(), ballot, null, ChangeOptions.NONE));
+                    base,
+                    voters,
+                    new MemberRequest(MemberRequest.Kind.PREPARE, base.sequence(), ballot, null, ChangeOptions.NONE));
             if (last.succeeded().size() >= needed) {
                 Revision value = isForced ? proposal : lastAccepted(last).orElse(proposal);
                 isProposed |= value.equals(proposal);
                 last = network.call(
                         base,
                         voters,
-                        new MemberRequest(MemberRequest.Kind.ACCEPT, base.sequence(), ballot, value, ChangeOptions.NONE));
+                        new MemberRequest(
+                                MemberRequest.Kind.ACCEPT, base.sequence(), ballot, value, ChangeOptions.NONE));
                 if (last.succeeded().size() >= needed) {
                     return value;
                 }

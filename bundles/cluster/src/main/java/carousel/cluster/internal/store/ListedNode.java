@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
  *
  * @param addresses the addresses or host names, by link number
  */
-public record ListedNode(int id, String name, SortedMap<Integer, String> addresses, long votes, ConfigText.Section section) {
+public record ListedNode(
+        int id, String name, SortedMap<Integer, String> addresses, long votes, ConfigText.Section section) {
     public static final String PATH = "nodelist.node";
     public static final int MAX_LINKS = 8;
 

@@ -23,7 +23,8 @@ public final class LocalDisk implements MemberDisk {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] content = in.readNBytes(ClusterCodec.MAX_BYTES + 1);
             if (content.length > ClusterCodec.MAX_BYTES) {
-                throw new ClusterException("Cannot read " + file + ": it has more than " + ClusterCodec.MAX_BYTES + " bytes.");
+                throw new ClusterException(
+                        "Cannot read " + file + ": it has more than " + ClusterCodec.MAX_BYTES + " bytes.");
             }
             return new Bytes(content);
         } catch (NoSuchFileException e) {

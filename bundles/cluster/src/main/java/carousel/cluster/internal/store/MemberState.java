@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param committed the newest revision that this node knows to be decided
  */
-public record MemberState(Local local, Revision committed, Vote vote, Installed installed) implements ClusterCodec.Writer {
+public record MemberState(Local local, Revision committed, Vote vote, Installed installed)
+        implements ClusterCodec.Writer {
     /**
      * The properties that differ between members and never change.
      *

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
  * @param port the TCP port on which members accept each other's requests
  * @param highestNodeId the highest id that a node has had, so that the id of a removed node is not reused
  */
-public record Revision(long sequence, long id, ConfigText text, Bytes key, List<ClusterMember> members, int port, int highestNodeId)
+public record Revision(
+        long sequence, long id, ConfigText text, Bytes key, List<ClusterMember> members, int port, int highestNodeId)
         implements ClusterCodec.Writer {
     public static final int DEFAULT_PORT = 5420;
 
@@ -77,7 +78,10 @@ public record Revision(long sequence, long id, ConfigText text, Bytes key, List<
     }
 
     public List<Integer> voterIds() {
-        return members.stream().filter(ClusterMember::isVoter).map(ClusterMember::id).toList();
+        return members.stream()
+                .filter(ClusterMember::isVoter)
+                .map(ClusterMember::id)
+                .toList();
     }
 
     public List<Integer> nodeIds() {

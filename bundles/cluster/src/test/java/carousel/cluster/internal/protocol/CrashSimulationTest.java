@@ -81,7 +81,10 @@ class CrashSimulationTest {
                                         : cluster.node(3).participant.committed());
             }
             Revision result = cluster.healAndCheck();
-            assertTrue(ConfiguredVotes.of(result.text(), cluster.node(1).host.ring()).isQuorate(), "step " + step);
+            assertTrue(
+                    ConfiguredVotes.of(result.text(), cluster.node(1).host.ring())
+                            .isQuorate(),
+                    "step " + step);
             outcomes.add(result.sequence() - before);
         }
         assertEquals(

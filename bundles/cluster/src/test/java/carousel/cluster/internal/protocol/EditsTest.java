@@ -53,7 +53,8 @@ class EditsTest {
             }""";
 
     private static Revision revision(byte[] file) throws IOException {
-        return Revision.first(ConfigText.parse(new Bytes(file)), Bytes.EMPTY, new ClusterMember(1, "a", ClusterMember.Role.VOTER), 1);
+        return Revision.first(
+                ConfigText.parse(new Bytes(file)), Bytes.EMPTY, new ClusterMember(1, "a", ClusterMember.Role.VOTER), 1);
     }
 
     private static Revision revision(String file) throws IOException {
@@ -108,8 +109,10 @@ class EditsTest {
         ConfigText text = revision(FILE.replace(
                         "expected_votes: 2\n\ttwo_node: 1", "provider: corosync_votequorum\ndevice {\nmodel: net\n}"))
                 .text();
-        assertEquals(new ConfiguredVotes(3, 2, 3, 1), ConfiguredVotes.of(text, new NodeRuntime.Ring(Set.of(1, 2), true)));
-        assertEquals(new ConfiguredVotes(3, 2, 2, 0), ConfiguredVotes.of(text, new NodeRuntime.Ring(Set.of(1, 2), false)));
+        assertEquals(
+                new ConfiguredVotes(3, 2, 3, 1), ConfiguredVotes.of(text, new NodeRuntime.Ring(Set.of(1, 2), true)));
+        assertEquals(
+                new ConfiguredVotes(3, 2, 2, 0), ConfiguredVotes.of(text, new NodeRuntime.Ring(Set.of(1, 2), false)));
         assertEquals(Optional.empty(), ConfiguredVotes.advice(text));
     }
 

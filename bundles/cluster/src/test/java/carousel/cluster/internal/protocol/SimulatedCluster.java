@@ -63,7 +63,10 @@ public final class SimulatedCluster {
     public SimulatedCluster(int size, long seed) throws ClusterException {
         random = new Random(seed);
         ConfigText text = InitialConfiguration.create("test", new UUID(0, 0), "n1", addresses("n1"));
-        install(1, Revision.first(text, newKey(), new ClusterMember(1, "n1", ClusterMember.Role.VOTER), Revision.DEFAULT_PORT));
+        install(
+                1,
+                Revision.first(
+                        text, newKey(), new ClusterMember(1, "n1", ClusterMember.Role.VOTER), Revision.DEFAULT_PORT));
         for (int id = 2; id <= size; id++) {
             join(node(1), "n" + id);
             node(id).recover();

@@ -23,7 +23,8 @@ class NodeStoreTest {
     }
 
     private MemberState install() throws ClusterException {
-        MemberState.Local local = new MemberState.Local(1, directory.resolve("key").toString(), Bytes.EMPTY);
+        MemberState.Local local =
+                new MemberState.Local(1, directory.resolve("key").toString(), Bytes.EMPTY);
         return store().install(MemberState.initial(local, new SimulatedCluster(1, 1).newest()), notice -> {});
     }
 

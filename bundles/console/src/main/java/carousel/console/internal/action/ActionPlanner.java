@@ -236,7 +236,9 @@ public final class ActionPlanner {
         return new Plan(
                 "Start " + installed.name() + " on " + status.nodeName(),
                 "If the bundle provides a cluster service, the current members form a new ring.",
-                countsVotes(installed) ? new QuorumStatus.Outcome(false, "The node's votes count again.") : votes.unchanged(),
+                countsVotes(installed)
+                        ? new QuorumStatus.Outcome(false, "The node's votes count again.")
+                        : votes.unchanged(),
                 () -> setActive(bundle, true));
     }
 
@@ -264,7 +266,8 @@ public final class ActionPlanner {
             String risk = providesEncryption
                     ? "The node leaves the ring unless another provider supports the same cipher."
                     : "Clients on this node lose quorum, and the other nodes may stop counting this node's votes.";
-            quorum = new QuorumStatus.Outcome(true, risk + " " + withoutThisNode().message());
+            quorum = new QuorumStatus.Outcome(
+                    true, risk + " " + withoutThisNode().message());
         }
         Optional<String> warning = StopWarning.of(bundle, services, this::isProviderInUse);
         if (warning.isPresent()) {

@@ -83,7 +83,12 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
      *     its console restarted, because responses to those requests may still arrive
      */
     public ConsolePeers(Handler handler, Executor handlerThreads, long firstNumber) {
-        this(handler, handlerThreads, firstNumber, (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS).execute(task));
+        this(
+                handler,
+                handlerThreads,
+                firstNumber,
+                (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS)
+                        .execute(task));
     }
 
     ConsolePeers(Handler handler, Executor handlerThreads, long firstNumber, RejoiningSession.Scheduler rejoins) {
@@ -149,11 +154,11 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
 
     private CompletableFuture<Void> send(Kind kind, int nodeId, long number, byte[] body) {
         return session.multicast(ByteBuffer.allocate(HEADER_BYTES + body.length)
-                        .put(kind.code)
-                        .putInt(nodeId)
-                        .putLong(number)
-                        .put(body)
-                        .flip());
+                .put(kind.code)
+                .putInt(nodeId)
+                .putLong(number)
+                .put(body)
+                .flip());
     }
 
     @Override

@@ -128,7 +128,8 @@ public record QuorumStatus(
         if (left.hasEnoughVotes()) {
             return new Outcome(
                     false,
-                    "Quorum would hold" + (left.present() - device < left.needed() ? " while the quorum device votes" : "") + ": "
+                    "Quorum would hold"
+                            + (left.present() - device < left.needed() ? " while the quorum device votes" : "") + ": "
                             + tally + ".");
         }
         if (left.isQuorate()) {
@@ -156,7 +157,8 @@ public record QuorumStatus(
             return new Outcome(
                     true,
                     "Quorum may change. The new file has different votes or rules, and the required votes cannot be"
-                            + " derived from its nodelist. The current members' votes would total " + after.present() + ".");
+                            + " derived from its nodelist. The current members' votes would total " + after.present()
+                            + ".");
         }
         return new Outcome(
                 !after.isQuorate(),

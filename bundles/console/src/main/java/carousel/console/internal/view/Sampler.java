@@ -87,7 +87,8 @@ public final class Sampler {
     }
 
     /** Replaces knet's running mean, in which the slow first heartbeats of a starting node dominate for minutes. */
-    static List<ConsoleReport.Link> withRecentRoundTrips(List<ConsoleReport.Link> links, ConnectivityView connectivity) {
+    static List<ConsoleReport.Link> withRecentRoundTrips(
+            List<ConsoleReport.Link> links, ConnectivityView connectivity) {
         Map<LinkId, Long> recentMicros = new HashMap<>();
         List<PeerReport> peers = connectivity.reports().isEmpty()
                 ? List.of()

@@ -51,7 +51,8 @@ class TopicTest {
     @Test
     void acceptsAnEarlierReportButNoIncompleteOne() {
         String report = "{'id':2,'debug':'off','links':[],'traffic':[{'epochMillis':1}],'revision':4}";
-        assertEquals("", JsonBytes.readComplete(json(report), ConsoleReport.class).version());
+        assertEquals(
+                "", JsonBytes.readComplete(json(report), ConsoleReport.class).version());
         for (String broken : List.of(report.replace("[]", "[{}]"), report.replace("}]", "},null]"))) {
             assertThrows(ConsoleException.class, () -> JsonBytes.readComplete(json(broken), ConsoleReport.class));
         }

@@ -34,7 +34,8 @@ class ConsolePeersTest {
     private ConsolePeers start(SimulatedGroup group) {
         List<ConsolePeers> consoles = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            ConsolePeers console = new ConsolePeers(new Responder(id), group.executor(), 0, (task, delayNanos) -> rejoins.add(task));
+            ConsolePeers console =
+                    new ConsolePeers(new Responder(id), group.executor(), 0, (task, delayNanos) -> rejoins.add(task));
             console.join(group.cpg(id));
             consoles.add(console);
         }
@@ -43,7 +44,8 @@ class ConsolePeersTest {
     }
 
     /** Returns the response or the error message of a call. The fault happens after the request has been queued. */
-    private static String call(SimulatedGroup group, ConsolePeers console, int nodeId, Runnable fault) throws Exception {
+    private static String call(SimulatedGroup group, ConsolePeers console, int nodeId, Runnable fault)
+            throws Exception {
         FutureTask<String> call = new FutureTask<>(() -> {
             try {
                 return new String(console.call(nodeId, ConsolePeers.Kind.DETAILS, new byte[0]), UTF_8);

@@ -12,8 +12,10 @@ import org.junit.jupiter.api.Test;
 class QuorumStatusTest {
     private static final Map<Integer, Long> TWO = Map.of(1, 1L, 2, 1L);
 
-    private static QuorumStatus quorate(Map<Integer, Long> members, long device, long needed, long expected, int tieBreaker) {
-        return new QuorumStatus(QuorumStatus.Basis.VOTES, true, members, device, needed, expected, false, tieBreaker, false);
+    private static QuorumStatus quorate(
+            Map<Integer, Long> members, long device, long needed, long expected, int tieBreaker) {
+        return new QuorumStatus(
+                QuorumStatus.Basis.VOTES, true, members, device, needed, expected, false, tieBreaker, false);
     }
 
     @Test
@@ -42,14 +44,19 @@ class QuorumStatusTest {
 
     @Test
     void twoNodeAppliesAgainWhenOneOfThreeMembersLeaves() {
-        QuorumStatus votes = new QuorumStatus(QuorumStatus.Basis.VOTES, true, Map.of(1, 1L, 2, 1L, 3, 0L), 0, 2, 2, true, 0, false);
+        QuorumStatus votes =
+                new QuorumStatus(QuorumStatus.Basis.VOTES, true, Map.of(1, 1L, 2, 1L, 3, 0L), 0, 2, 2, true, 0, false);
         assertEquals(new Outcome(false, "Quorum would hold: 1 vote, 1 needed."), votes.without(1));
     }
 
     @Test
     void warnsWhenVotesAreNotCounted() {
-        assertTrue(QuorumStatus.withoutVotes(QuorumStatus.Basis.UNCOUNTED, true).without(1).danger());
-        assertFalse(QuorumStatus.withoutVotes(QuorumStatus.Basis.NO_PROVIDER, true).without(1).danger());
+        assertTrue(QuorumStatus.withoutVotes(QuorumStatus.Basis.UNCOUNTED, true)
+                .without(1)
+                .danger());
+        assertFalse(QuorumStatus.withoutVotes(QuorumStatus.Basis.NO_PROVIDER, true)
+                .without(1)
+                .danger());
     }
 
     @Test

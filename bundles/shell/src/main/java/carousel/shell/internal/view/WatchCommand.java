@@ -42,7 +42,14 @@ public final class WatchCommand {
             output.line(Usage.WATCH);
             return;
         }
-        new StatusWatch(this::take, StatusWatch.Clock.SYSTEM, options, Screen.of(session), ZoneId.systemDefault(), output).run();
+        new StatusWatch(
+                        this::take,
+                        StatusWatch.Clock.SYSTEM,
+                        options,
+                        Screen.of(session),
+                        ZoneId.systemDefault(),
+                        output)
+                .run();
     }
 
     private Snapshot take() throws CommandFailure, InterruptedException {
