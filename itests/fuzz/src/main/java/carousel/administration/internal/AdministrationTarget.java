@@ -62,7 +62,8 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
     }
 
     private void send(ByteBuffer body) {
-        ByteBuffer message = new Encoder().putLong(1).putLong(++sent).putBytes(body).toBuffer();
+        ByteBuffer message =
+                new Encoder().putLong(1).putLong(++sent).putBytes(body).toBuffer();
         group.deliver(KEY.encrypt(LoopbackGroup.PEER, message));
     }
 
@@ -73,7 +74,9 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
             var unused = catalogue.merge(adopt.entries());
         }
         Violation.require(
-                PeerRequest.read(new Decoder(request.write(new Encoder()).toBuffer())).equals(request), "a request changes when encoded");
+                PeerRequest.read(new Decoder(request.write(new Encoder()).toBuffer()))
+                        .equals(request),
+                "a request changes when encoded");
         reply.accept(PeerReply.DONE);
     }
 
@@ -97,7 +100,8 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
                         new PeerRequest.Fetch("ab12", 0),
                         new PeerRequest.Run(1, "status", 10))
                 .map(request -> request.write(new Encoder().putInt(REQUEST).putBytes(receivers)));
-        Encoder reply = PeerReply.DONE.write(new Encoder().putInt(REPLY).putLong(1).putLong(1));
+        Encoder reply =
+                PeerReply.DONE.write(new Encoder().putInt(REPLY).putLong(1).putLong(1));
         return Stream.concat(requests, Stream.of(reply))
                 .map(body -> GroupInput.of(body.toBuffer()))
                 .toList();

@@ -78,7 +78,8 @@ public final class ClusterTarget {
             return null;
         }
         Violation.require(
-                message.equals(ClusterCodec.decode(ClusterCodec.encode(message), reader)), "a message changes when encoded");
+                message.equals(ClusterCodec.decode(ClusterCodec.encode(message), reader)),
+                "a message changes when encoded");
         return message;
     }
 
@@ -110,7 +111,10 @@ public final class ClusterTarget {
     public static List<byte[]> seeds() {
         return List.of(
                 seed(REQUEST, MemberRequest.of(MemberRequest.Kind.COMMIT, BASE)),
-                seed(REPLY, new MemberReply(MemberReply.Result.OK, "warning", new MemberReply.Progress(1, 2, 3, 4, 5, true), BASE)),
+                seed(
+                        REPLY,
+                        new MemberReply(
+                                MemberReply.Result.OK, "warning", new MemberReply.Progress(1, 2, 3, 4, 5, true), BASE)),
                 seed(JOIN_REQUEST, JOIN),
                 seed(JOIN_REPLY, new AdmissionReply(BASE, true, "")),
                 seed(FILE, out -> out.write(BASE.text().bytes().array())));

@@ -65,7 +65,8 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
     /** Returns well-formed inputs. */
     public static List<byte[]> seeds() {
         Action act = new Action(Action.Kind.STOP_BUNDLE, 1, "17");
-        Action.Preview preview = new Action.Preview("Stop", "It stops.", new QuorumStatus.Outcome(false, "Quorum stays."));
+        Action.Preview preview =
+                new Action.Preview("Stop", "It stops.", new QuorumStatus.Outcome(false, "Quorum stays."));
         ConsoleReport report = new ConsoleReport(
                 2,
                 "off",
