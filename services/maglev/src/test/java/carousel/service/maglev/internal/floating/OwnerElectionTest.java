@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class OwnerElectionTest {
-    private static final Fitness FIT = new Fitness(1, 1, false);
     private static final Fitness UNFIT = new Fitness(0, 1, false);
     private static final int SEEDS = Integer.getInteger("maglev.seeds", 100);
     private static final int NO_PREEMPTION = -1;
