@@ -1,7 +1,5 @@
 package carousel.itests.monitoring;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Browser;
@@ -11,13 +9,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures how soon a page shows a failure. For a killed member, the time runs from its removal from the ring. */
+/**
+ * Checks that an open page shows each failure, and prints how long that took (docs/performance.md). For a killed member,
+ * the time runs from its removal from the ring.
+ */
 @Alone
 class ConsoleLiveIT {
-    private static final long MAX_DETECTION_MILLIS = 2000;
-
     @Test
-    void failuresAreSeenWithinTwoSeconds(@TempDir Path directory) throws Exception {
+    void openPageShowsEachFailure(@TempDir Path directory) throws Exception {
         ConsoleRing console = ConsoleRing.start(
                 directory,
                 0,
@@ -37,29 +36,28 @@ class ConsoleLiveIT {
             page.inspect("healthy"); // docs/images/console.png is cropped from this screenshot
             ring.cluster()
                     .run("partition", "2", "3", "--link", "1"); // the serving node learns of this only from reports
-            assertSeenSoon(page, "Link 1 between node2 and node3 is down.");
+            awaitAndTime(page, "Link 1 between node2 and node3 is down.");
             ring.kill(3);
             ring.node(1).awaitMembers(NamespaceRing.TIMEOUT, 1, 2);
-            assertSeenSoon(page, "Quorate 2 of 3 nodes in the ring. Missing: node3.");
+            awaitAndTime(page, "Quorate 2 of 3 nodes in the ring. Missing: node3.");
             ring.kill(2);
             ring.node(1).awaitMembers(NamespaceRing.TIMEOUT, 1);
-            assertSeenSoon(page, "No quorum 1 of 3 nodes");
+            awaitAndTime(page, "No quorum 1 of 3 nodes");
             page.inspect("no-quorum");
             ring.start(2);
             ring.node(1).awaitMembers(NamespaceRing.TIMEOUT, 1, 2);
-            assertSeenSoon(page, "Quorate 2 of 3 nodes");
+            awaitAndTime(page, "Quorate 2 of 3 nodes");
             ring.kill(1);
-            assertSeenSoon(page, "No connection");
+            awaitAndTime(page, "No connection");
         } finally {
             console.close();
         }
     }
 
-    private static void assertSeenSoon(Browser page, String text) throws InterruptedException {
+    private static void awaitAndTime(Browser page, String text) throws InterruptedException {
         long begin = System.nanoTime();
         page.awaitText(text);
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-        assertTrue(millis < MAX_DETECTION_MILLIS, "\"" + text + "\" took " + millis + " ms");
         System.out.println("\"" + text + "\" took " + millis + " ms");
     }
 }

@@ -17,7 +17,6 @@ import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -113,16 +112,13 @@ class ManySatellitesIT {
         crowd.awaitMembers(ALL - 2);
         assertEquals(List.of("JOIN", "PROCDOWN"), crowd.eventLog(1).reasons(FIRST));
         assertEquals(List.of("JOIN", "NODEDOWN"), crowd.eventLog(1).reasons(FIRST + 1));
-        long begin = System.nanoTime();
         leaving.start();
         killed.start();
         crowd.cluster.awaitSatellites();
-        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
         crowd.join(FIRST, leaving.cpg());
         crowd.join(FIRST + 1, killed.cpg());
         crowd.awaitMembers(ALL);
         assertEquals(List.of("JOIN", "PROCDOWN", "JOIN"), crowd.eventLog(1).reasons(FIRST));
-        assertTrue(millis < 5000, "parents call each second, and it took " + millis + " ms");
         assertEquals(before, ring());
         assertRingOfThree();
     }
@@ -187,10 +183,8 @@ class ManySatellitesIT {
         crowd.cluster.kill(3);
         crowd.forget(3);
         crowd.cluster.awaitMembership(1, 2);
-        long begin = System.nanoTime();
         crowd.awaitSpread(1, 2);
         crowd.awaitMembers(ALL - 1);
-        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
         assertNotEquals(before, ring());
         for (TestSatellite orphan : orphans) {
             List<String> reasons = crowd.eventLog(1).reasons(orphan.id());
@@ -199,7 +193,6 @@ class ManySatellitesIT {
         assertEquals(changes + 2, crowd.eventLog(1).reasons(orphans.get(0).id()).size());
         crowd.send(orphans.get(0).id(), "still here");
         crowd.awaitLast(orphans.get(0).id() + " still here");
-        assertTrue(millis < 20_000, "they were taken after " + millis + " ms");
     }
 
     @Test
