@@ -161,5 +161,11 @@
       <activation><property><name>it.test</name></property></activation>
       <properties><carousel.tests.excluded>nothing</carousel.tests.excluded></properties>
     </profile>
+    <profile>
+      <!-- Adds one slice of the long tests. -->
+      <id>slice</id>
+      <activation><property><name>carousel.slice</name></property></activation>
+      <properties><carousel.tests.excluded>soak &amp; !slice${carousel.slice}</carousel.tests.excluded></properties>
+    </profile>
   </profiles>
 </project>

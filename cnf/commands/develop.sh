@@ -3,12 +3,13 @@
 
 help_test() {
     cat << 'END'
-./carousel test [--all | --soak]
+./carousel test [--all | --slice N | --soak]
 Builds everything and runs the unit tests and the essential integration tests.
 
-  --all    also the other integration tests, such as mixed rings and packages on hosts with systemd; CI runs this
-  --soak   as --all, and also the long tests: 1,000 satellites, 100 bundle swaps, adaptive failure detection
-           with real nodes, and further variants of the tests of rings, reloads, links and load balancers
+  --all      also the other integration tests, such as mixed rings and packages on hosts with systemd
+  --slice N  as --all, and also slice N (1 to 5) of the long tests; CI runs this
+  --soak     as --all, and also all long tests: 1,000 satellites, 100 bundle swaps, and further variants of the
+             tests of rings, reloads, links and load balancers
 
 A test is skipped if it needs root, Corosync daemons or another program that is missing. The last lines of the output
 give the reasons. Exit status: 0 all tests passed, 1 a test or the build failed, 2 usage error.
@@ -20,6 +21,12 @@ test_all() {
         0,) set -- ;;
         1,--all) set -- -Pall ;;
         1,--soak) set -- -Pall,soak ;;
+        *,--slice)
+            case $#,${2:-} in
+                2,[1-5]) set -- -Pall "-Dcarousel.slice=$2" ;;
+                *) misuse "--slice needs one number from 1 to 5" ;;
+            esac
+            ;;
         *) misuse "unknown option \"$*\" for test" ;;
     esac
     lock_build

@@ -213,7 +213,7 @@ class ClusterLifeCycleIT {
     }
 
     @Test
-    @Soak
+    @Soak.Slice2
     void adoptedClusterSurvivesTheInitiatorsDeathAtEachStep() throws Exception {
         growsWithoutLosingQuorum();
         for (int id = 1; id <= 3; id++) {

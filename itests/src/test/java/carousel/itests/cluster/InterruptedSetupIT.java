@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.ProgramRun;
-import carousel.itests.fixture.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -74,7 +73,6 @@ class InterruptedSetupIT {
     }
 
     @Test
-    @Soak
     void initRecoversFromAKillAtEachStep() throws Exception {
         int rename = 1;
         for (; killAtRename(rename, 1, "init"); rename++) {
@@ -88,7 +86,6 @@ class InterruptedSetupIT {
     }
 
     @Test
-    @Soak
     void joinRecoversFromAKillAtEachStep() throws Exception {
         cluster.init();
         killJoinAtEachStep();
@@ -96,7 +93,6 @@ class InterruptedSetupIT {
 
     /** A private corosync.conf is written before the key. */
     @Test
-    @Soak
     void joinWithAPrivateConfigurationRecoversFromAKillAtEachStep() throws Exception {
         cluster.init();
         Files.setPosixFilePermissions(cluster.configuration(1), PosixFilePermissions.fromString("rw-------"));

@@ -68,7 +68,7 @@ class DemoIT {
     }
 
     @Test
-    @Soak
+    @Soak.Slice1
     void balancesStayEqualAfterLinkCutPartitionAndRestart() throws Exception {
         Path output = temporary.resolve("output");
         String allEqual = "savings: equal on node1, node2, node3: ";
@@ -131,7 +131,7 @@ class DemoIT {
 
     /** Before full-screen mode, Ctrl-C is a signal, which the nodes ignore. */
     @Test
-    @Soak
+    @Soak.Slice1
     void ctrlCDuringStartupExitsCleanly() throws Exception {
         String output = interrupt("trap : INT; ", "starting three nodes");
         assertFalse(output.contains("carousel-demo: "), output);

@@ -178,7 +178,7 @@ class RpmSandboxIT {
     }
 
     @Test
-    @Soak
+    @Soak.Slice5
     void replacesRunningDaemonAndKeepsSettingsInUpgrade() throws Exception {
         shell("systemctl start corosync");
         install("1.0");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts a third member next to two that have a large map, with the heap that docs/coordination.md recommends. Prints
  * the figures for that page; only completion and memory are asserted.
  */
-@Soak
+@Soak.Slice5
 @Timeout(900)
 class LargeMapIT {
     @TempDir

@@ -164,7 +164,7 @@ class HotTransportIT {
     }
 
     @Test
-    @Soak
+    @Soak.Slice4
     void tcpLinksDetectAKilledNode() throws Exception {
         start();
         for (int id = 1; id <= NODES; id++) {

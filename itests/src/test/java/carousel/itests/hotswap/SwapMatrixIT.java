@@ -180,7 +180,7 @@ class SwapMatrixIT {
 
     /** These bundles are swapped in the same way as the quorum service and the configuration bundle. */
     @ParameterizedTest
-    @Soak
+    @Soak.Slice3
     @EnumSource(names = {"CMAP", "CFG", "SHELL"})
     void similarPartIsSwappedUnderLoad(SwapPart part) throws Exception {
         partIsSwappedUnderLoad(part);

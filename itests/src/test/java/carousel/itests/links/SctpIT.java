@@ -40,13 +40,13 @@ class SctpIT {
     }
 
     @Test
-    @Soak
+    @Soak.Slice4
     void bundleIsReplacedUnderLoad() throws Exception {
         assertScenarioPasses("theBundleIsReplacedUnderLoad");
     }
 
     @Test
-    @Soak
+    @Soak.Slice4
     void formsARingWithADaemonOverIpv6() throws Exception {
         assertScenarioPasses("clearTrafficOverIpv6");
     }

@@ -263,7 +263,7 @@ abstract class BalancerCluster {
     }
 
     @Test
-    @Soak
+    @Soak.Slice5
     void downloadsSurviveRestartOfAllBalancers() throws Exception {
         int[][] others = {{2, 3}, {1, 3}, {1, 2}};
         try (LongDownloads downloads = new LongDownloads(200)) {

@@ -61,7 +61,7 @@ class MaglevDemoIT {
     }
 
     @Test
-    @Soak
+    @Soak.Slice1
     void keysKillAndRestartProcesses() throws Exception {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));

@@ -328,7 +328,7 @@ class ConsoleIT {
 
     /** Feeds one hour of views quickly. With {@code -Dcarousel.console.minutes=60}, uses real views in real time. */
     @Test
-    @Soak
+    @Soak.Slice1
     @Order(2)
     void pageDoesNotGrowInAnHour() throws Exception {
         String feed = """
@@ -425,7 +425,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Soak
+    @Soak.Slice1
     @Order(LATE + 2)
     void everyPageIsAccessibleInTheOppositeThemes() throws Exception {
         inspectAllPages("dark", "light");

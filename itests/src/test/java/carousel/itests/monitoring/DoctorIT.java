@@ -7,7 +7,6 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Browser;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ShellConnection;
-import carousel.itests.fixture.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Injects network faults into three nodes, and checks how node 1 reports them. */
-@Soak
 class DoctorIT {
     private static final int FAULTS_FOUND = 2;
     private static final String SCRAPE = "import urllib.request as r;"

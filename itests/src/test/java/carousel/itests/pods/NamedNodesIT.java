@@ -60,7 +60,7 @@ class NamedNodesIT {
         followsNames("standard", "knet", "udp");
     }
 
-    @Soak
+    @Soak.Slice4
     @ParameterizedTest
     @CsvSource({"standard, udpu, udp", "full, knet, tcp"})
     void followsNames(String name, String transport, String linkTransport) throws Exception {

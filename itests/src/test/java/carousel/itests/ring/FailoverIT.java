@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
-import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -146,7 +145,6 @@ class FailoverIT {
 
     /** The daemon is the representative, and the neighbour of one end of the broken path. */
     @Test
-    @Soak
     void relaysBetweenCarouselNodesInARingWithADaemon() throws Exception {
         start(1, 3, 3000);
         assertRelayed(2, 3);
@@ -155,7 +153,6 @@ class FailoverIT {
 
     /** One daemon is the victim, and the other is its neighbour and the representative. */
     @Test
-    @Soak
     void evictsADaemonBesideAnotherOnCorosyncsSchedule() throws Exception {
         start(2, 1, 1000);
 
@@ -166,7 +163,6 @@ class FailoverIT {
     }
 
     @Test
-    @Soak
     void evictsFlappingDaemonOnCorosyncsSchedule() throws Exception {
         start(1, 2, 1000);
 

@@ -192,7 +192,7 @@ class MixedRingIT {
     }
 
     @Test
-    @Soak
+    @Soak.Slice3
     void oneDaemonAndTwoCarouselNodesSurviveAnyCrash() throws Exception {
         startAll(1, 2, "--links", "2");
         dieAndReturn(2, 1);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * tokens of other tests.
  */
 @Alone
-@Soak
+@Soak.Slice4
 @Timeout(300)
 class SavingsIT {
     private static final int MEMBERS = 32;

@@ -197,7 +197,6 @@ class SingletonIT {
     }
 
     @Test
-    @Soak
     void survivesBundleUpdatesACrashLoopAndKilledNodes() throws Exception {
         start(3, "");
         int owner = awaitNewOwner(0);
@@ -221,7 +220,6 @@ class SingletonIT {
     }
 
     @Test
-    @Soak
     void twoNodesHandOverAtAStopButNeedAConfirmationAfterACrash() throws Exception {
         start(2, "two_node: 1");
         int first = awaitNewOwner(0);
@@ -236,7 +234,7 @@ class SingletonIT {
     }
 
     @Test
-    @Soak
+    @Soak.Slice2
     void waitsForANodeWithRejectedSettingsAndMovesInAMixedRing() throws Exception {
         startNodes(1, 3, "");
         configure(3, SECTIONS.replace("singleton: yes", "").replace("sh program", "flock starts sleep 600"));
