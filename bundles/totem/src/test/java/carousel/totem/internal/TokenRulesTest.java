@@ -34,6 +34,21 @@ class TokenRulesTest {
         assertTrue(member.totem.multicast(MessageGroup.EXECUTIVE, ByteBuffer.allocate(100), EMPTY));
     }
 
+    /** The 17 messages that F-1 allows per visit would take longer than the token timeout. */
+    @Test
+    void F3_slowSenderKeepsItsRingUnderAFlood() {
+        TwoMembers members = new TwoMembers(TotemSettings.defaults(1, 1000), TotemSettings.defaults(2, 1000), 1400);
+        members.formRing();
+        int views = members.second().views;
+        members.first().millisPerMessage = 100;
+        for (int i = 0; i < 40; i++) {
+            assertTrue(members.first().totem.multicast(MessageGroup.EXECUTIVE, ByteBuffer.allocate(1200), EMPTY));
+        }
+        members.runMillis(3000);
+        assertEquals(40, members.second().delivered);
+        assertEquals(views, members.second().views);
+    }
+
     /** A message that never arrives keeps a request in the token. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

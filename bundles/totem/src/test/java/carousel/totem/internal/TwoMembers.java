@@ -86,6 +86,9 @@ public final class TwoMembers {
         /** The join sent last. */
         String lastJoin = "";
 
+        /** How long this member needs to send a message, for example to encrypt it. */
+        long millisPerMessage;
+
         boolean synchronises = true;
         public int views;
         int departures;
@@ -122,6 +125,10 @@ public final class TwoMembers {
             MessageType type = Header.type(copy, 0);
             sent.merge(type, 1, Integer::sum);
             maxDatagramBytes = Math.max(maxDatagramBytes, bytes.length);
+            if (type == MessageType.MCAST && millisPerMessage > 0) {
+                loop.sleepMillis(millisPerMessage);
+                (this == first() ? second() : first()).loop.advanceMillis(millisPerMessage);
+            }
             if (type == MessageType.JOIN) {
                 lastJoin = Join.describe(copy, 0);
             }

@@ -3,12 +3,16 @@ package carousel.totem.internal.token;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.wire.OrfToken;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Limits how many messages a member may send per token visit (protocol rules F-1, F-2). All numbers are unsigned and
- * may wrap.
+ * Limits how many messages a member may send per token visit (protocol rules F-1 to F-3). The token's counts are
+ * unsigned and may wrap.
  */
 public final class TokenFlowControl {
+    /** All members together may send for one part in this many of the token timeout. Receiving takes time, too. */
+    private static final int SENDING_SHARE = 8;
+
     private final RingContext context;
     /** The number of messages sent at the previous token visit (Corosync's my_trc). */
     private int sentLastVisit;
@@ -45,6 +49,15 @@ public final class TokenFlowControl {
             }
         }
         return allowed;
+    }
+
+    /**
+     * Returns how long this member may spend sending new messages at one token visit (protocol rule F-3). F-1 counts
+     * only messages, and a busy host may be unable to encrypt that many within the token timeout.
+     */
+    public long sendingTimeNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(context.settings.tokenMillis())
+                / (SENDING_SHARE * (long) context.newMembers.size());
     }
 
     /** Updates the token's flow control count and backlog with this member's figures (protocol rule F-2). */

@@ -334,8 +334,11 @@ public final class TokenPassing {
         }
         // The memory limit does not apply in RECOVERY, which only resends messages that are already in memory.
         boolean isBounded = states.is(RingState.OPERATIONAL);
+        long beganNanos = context.loop.nanoTime();
+        long maxNanos = flowControl.sendingTimeNanos();
         int sent = 0;
         while (sent < allowed
+                && (sent == 0 || context.loop.nanoTime() - beganNanos < maxNanos)
                 && !(isBounded && window.memoryBytes() >= MAX_WINDOW_BYTES)
                 && window.isInWindow(seq + 1)
                 && !window.contains(seq + 1)) {

@@ -29,6 +29,13 @@ import org.slf4j.LoggerFactory;
  */
 final class TcpConnection extends ChannelInboundHandlerAdapter implements LinkConnection {
     static final long HANDSHAKE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /**
+     * This many bytes are flushed immediately. TLS encrypts during the flush, and the sender must notice that cost while
+     * it sends, so that it can stop early (protocol rule F-3).
+     */
+    private static final int FLUSH_BYTES = 32 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
     private final NettySockets owner;
@@ -51,6 +58,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements LinkCo
     private boolean isOutdated;
     private boolean isClosed;
     private boolean isFlushScheduled;
+    private boolean isSending;
+    private int unflushedBytes;
 
     TcpConnection(
             NettySockets owner,
@@ -255,8 +264,11 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements LinkCo
             packet.limit(Math.min(end, packet.position() + packetSizeBytes));
             out.writeShort(packet.remaining()).writeBytes(packet);
         }
+        unflushedBytes += out.readableBytes();
         Futures.ignore(channel.write(out, channel.voidPromise()));
-        if (!isFlushScheduled) {
+        if (unflushedBytes >= FLUSH_BYTES) {
+            flushWhileSending();
+        } else if (!isFlushScheduled) {
             isFlushScheduled = true;
             channel.eventLoop().execute(flush); // Flush once for all packets of this loop iteration.
         }
@@ -265,7 +277,18 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements LinkCo
 
     private void flush() {
         isFlushScheduled = false;
+        unflushedBytes = 0;
         channel.flush();
+    }
+
+    private void flushWhileSending() {
+        unflushedBytes = 0;
+        isSending = true;
+        try {
+            channel.flush();
+        } finally {
+            isSending = false;
+        }
     }
 
     // ---- Closing
@@ -277,7 +300,11 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements LinkCo
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        failed(cause);
+        if (isSending) {
+            channel.eventLoop().execute(() -> failed(cause)); // The listener must not be called from within send.
+        } else {
+            failed(cause);
+        }
     }
 
     private void failed(Throwable failure) {
