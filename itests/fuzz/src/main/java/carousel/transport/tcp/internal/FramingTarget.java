@@ -28,8 +28,11 @@ public final class FramingTarget {
         Input input = new Input(bytes);
         byte[] readSizes = Arrays.copyOf(input.next(READ_SIZES), READ_SIZES);
         int paddingBytes = input.nextByte() == PADDED ? TcpLink.MAX_PACKET_BYTES : 0;
-        ByteBuf greeting = Unpooled.wrappedBuffer(Arrays.copyOf(input.next(StreamFormat.GREETING_BYTES), StreamFormat.GREETING_BYTES));
-        Violation.require(StreamFormat.port(greeting) == 0 || !StreamFormat.isTls(greeting), "a TLS handshake counts as a greeting");
+        ByteBuf greeting = Unpooled.wrappedBuffer(
+                Arrays.copyOf(input.next(StreamFormat.GREETING_BYTES), StreamFormat.GREETING_BYTES));
+        Violation.require(
+                StreamFormat.port(greeting) == 0 || !StreamFormat.isTls(greeting),
+                "a TLS handshake counts as a greeting");
 
         byte[] rest = input.rest();
         byte[] stream = Arrays.copyOf(rest, rest.length + paddingBytes);

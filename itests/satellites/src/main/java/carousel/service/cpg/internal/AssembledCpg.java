@@ -27,7 +27,8 @@ public final class AssembledCpg implements Cpg {
      */
     public AssembledCpg(Executor results) {
         this.results = results;
-        service = new CpgService(results, new ListenerBacklog(Runtime.getRuntime().maxMemory()));
+        service =
+                new CpgService(results, new ListenerBacklog(Runtime.getRuntime().maxMemory()));
     }
 
     /** Returns the service to attach to a node. */
