@@ -131,12 +131,22 @@ public final class ReloadRing {
      */
     public void underLoad(int round, int observer, Change change) throws Exception {
         String before = ringId(observer);
-        GroupTraffic traffic = GroupTraffic.begin(peers, round, SIZES);
+        runChange(GroupTraffic.begin(peers, round, SIZES), change);
+        assertEquals(before, ringId(observer));
+    }
+
+    /** Runs a change as {@link #underLoad} does, but all members send as fast as they can. */
+    public void underFlood(int round, int observer, Change change) throws Exception {
+        String before = ringId(observer);
+        runChange(GroupTraffic.flood(peers, round, SIZES), change);
+        assertEquals(before, ringId(observer));
+    }
+
+    private static void runChange(GroupTraffic traffic, Change change) throws Exception {
         change.run();
         traffic.awaitFlow();
         traffic.finish(NamespaceRing.TIMEOUT);
         traffic.assertSameEvents();
-        assertEquals(before, ringId(observer));
     }
 
     /** Returns a number from the cmap of node 1, a daemon. */

@@ -162,7 +162,7 @@ class TlsLinksIT {
         assertNoException();
     }
 
-    /** Node 3 follows three changes of the key, and misses the fourth. */
+    /** Node 3 follows three changes of the key during a flood, and misses the fourth. */
     @Test
     void aKeyChangeKeepsTheRingAndExcludesNodesWithTheOldKey() throws Exception {
         start((unused, id) -> {}, "--set", OVER_TLS, "--set", "totem.ip_dscp=46");
@@ -182,7 +182,7 @@ class TlsLinksIT {
         assertTrue(sockets.contains("LISTEN") && sockets.contains("ESTAB"), sockets);
         assertTrue(
                 sockets.lines().allMatch(line -> line.contains("tos:0xb8") && line.contains("class_id:0x6")), sockets);
-        load.underLoad(1, 1, () -> {
+        load.underFlood(1, 1, () -> {
             for (int change = 1; change <= 3; change++) {
                 load.newKey(change);
                 ring.cluster().run("exec", "1", "corosync-cfgtool", "-R");
