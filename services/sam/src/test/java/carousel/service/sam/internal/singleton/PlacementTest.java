@@ -281,6 +281,14 @@ class PlacementTest {
     }
 
     @Test
+    void startsNothingUntilEveryMemberHasAcknowledgedTheClaim() {
+        start(3);
+        cluster.node(3).freeze();
+        exit(1, READY);
+        assertOwners();
+    }
+
+    @Test
     void cleanStopNeedsNoTakeoverDelay() {
         start(3);
         cluster.node(1).handOver();
