@@ -243,6 +243,10 @@ class DistributionIT {
         ProgramRun status = ProgramRun.of(directory, List.of(program, "status", state));
         assertEquals(0, status.status(), status::toString);
         assertTrue(status.output().contains("OPERATIONAL"), status::toString);
+        ProgramRun named = ProgramRun.of(directory, List.of(program, "status", state, "default", "--json"));
+        assertEquals(0, named.status(), named::toString);
+        assertTrue(named.output().startsWith("{"), named::toString);
+        assertTrue(named.errors().contains("ignores the argument \"default\""), named::toString);
         ProgramRun votes = ProgramRun.of(directory, List.of(program, "quorumtool", state, "-s"));
         assertTrue(votes.output().contains("Quorate:          Yes"), votes::toString);
         ProgramRun absent = ProgramRun.of(directory, List.of(program, "ring", "--state", directory.toString()));
