@@ -25,9 +25,13 @@ public record ClusterStatus(
 
     /**
      * Returns whether this node has its vote, and every responding voter is in the ring with the same configuration.
+     * A new member in the ring must also have its vote, because requesting that vote is a change that blocks others.
      */
     public boolean isSettled() {
         return state(localId).equals(CURRENT)
+                && replies.revision().memberIds().stream()
+                        .filter(ring.members()::contains)
+                        .allMatch(replies.revision().voterIds()::contains)
                 && replies.revision().voterIds().stream()
                         .filter(replies.succeeded()::contains)
                         .allMatch(id ->
