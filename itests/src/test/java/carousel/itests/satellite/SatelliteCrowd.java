@@ -27,7 +27,9 @@ import org.osgi.framework.BundleContext;
 
 /** Three parents and many satellites in this JVM, with a member of one group on each. */
 final class SatelliteCrowd implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    /** Only ends a test that hangs. This JVM does both ends of all TLS handshakes, on a busy host ten per second. */
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
+
     private static final String COMMAND = "carousel.service.satellite.internal.SatellitesCommand";
 
     final TestCluster cluster;
