@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -142,16 +143,35 @@ final class SatelliteCrowd implements AutoCloseable {
         return counts;
     }
 
+    /**
+     * Evens out the satellites, and waits for the result. On a busy host a connection can time out. Its satellite then
+     * goes to another parent, and stays there while rebalancing is off.
+     */
+    void spread(Integer... parents) throws InterruptedException {
+        Await.untilAsserted("satellites are spread over " + Arrays.toString(parents), TIMEOUT, () -> {
+            Map<Integer, Integer> held = held();
+            if (!isEven(held, parents)) {
+                if (Set.of(parents).containsAll(held.keySet())) {
+                    command(cluster.node(parents[0]), "spread");
+                }
+                throw new AssertionError(held.toString());
+            }
+        });
+    }
+
     /** Waits until each of these parents has as many satellites as any other, or one more. */
     void awaitSpread(Integer... parents) throws InterruptedException {
         Await.untilAsserted("satellites are spread over " + Arrays.toString(parents), TIMEOUT, () -> {
             Map<Integer, Integer> held = held();
-            int max = held.values().stream().mapToInt(count -> count).max().orElse(0);
-            int fewest = held.values().stream().mapToInt(count -> count).min().orElse(0);
-            if (!held.keySet().equals(Set.of(parents)) || max - fewest > 1) {
+            if (!isEven(held, parents)) {
                 throw new AssertionError(held.toString());
             }
         });
+    }
+
+    private static boolean isEven(Map<Integer, Integer> held, Integer... parents) {
+        return held.keySet().equals(Set.of(parents))
+                && Collections.max(held.values()) - Collections.min(held.values()) <= 1;
     }
 
     /** {@code carousel:satellites} on a node. */

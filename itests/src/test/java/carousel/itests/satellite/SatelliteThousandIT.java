@@ -17,7 +17,7 @@ class SatelliteThousandIT {
     @Test
     void thousandSatellitesAreOneGroup() throws Exception {
         try (SatelliteCrowd crowd = new SatelliteCrowd(COUNT)) {
-            crowd.awaitSpread(1, 2, 3);
+            crowd.spread(1, 2, 3);
             crowd.joinAll();
             for (int i = 0; i < 50; i++) {
                 crowd.send(FIRST + 20 * i, "from outside");
@@ -27,7 +27,7 @@ class SatelliteThousandIT {
 
             crowd.cluster.kill(3);
             crowd.forget(3);
-            crowd.awaitSpread(1, 2);
+            crowd.spread(1, 2);
             crowd.awaitMembers(COUNT + 2);
             crowd.send(FIRST, "without node 3");
             crowd.awaitLast(FIRST + " without node 3");
