@@ -64,9 +64,6 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     /** The number of failed attempts to connect to a satellite after which another parent may try. */
     private static final int MAX_FAILED_ATTEMPTS = 3;
 
-    /** Limits concurrent connection attempts, because hundreds of TLS handshakes at once would all time out. */
-    private static final int MAX_CONCURRENT_CONNECTS = 32;
-
     /** If this many satellites join between two polls, new standby connections are postponed. */
     private static final int BUSY_JOINS_PER_POLL = 3;
 
@@ -82,6 +79,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final Rebalancer rebalancer;
     private final SatelliteStatuses list;
     private final SatelliteKeys keys = new SatelliteKeys();
+    private final ConnectLimit connectLimit = new ConnectLimit();
 
     private final Map<Integer, SatelliteConnection> connections = new TreeMap<>();
     /** The failed attempts since each satellite was last connected. */
@@ -213,16 +211,20 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         if (!dialler.isReady()) {
             return;
         }
-        long connecting = connections.values().stream()
-                .filter(connection -> !connection.isMember())
-                .count();
+        long connecting = connecting();
         assigned.removeAll(connections.keySet());
         assigned.removeAll(backingOff);
         assigned.removeIf(this::takeOver);
         assigned.stream()
                 .sorted(Comparator.comparingInt(id -> failures.getOrDefault(id, 0)))
-                .limit(Math.max(0, MAX_CONCURRENT_CONNECTS - connecting))
+                .limit(Math.max(0, connectLimit.current() - connecting))
                 .forEach(this::connect);
+    }
+
+    private long connecting() {
+        return connections.values().stream()
+                .filter(connection -> !connection.isMember())
+                .count();
     }
 
     /** Takes a satellite over through its standby connection. Returns false if there is none. */
@@ -236,6 +238,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     }
 
     private void connect(int id) {
+        connectLimit.started(id, node.loop().nanoTime());
         SatelliteConnection connection =
                 new SatelliteConnection(Objects.requireNonNull(roster.satellite(id)), relay, this);
         connections.put(id, connection);
@@ -265,7 +268,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         changed();
         rebalancer.poll(services.quorum().quorate());
         Set<Satellite> wanted = new LinkedHashSet<>(rebalancer.incoming());
-        if (dialler.isReady() && roster.isComplete() && (recentJoins < BUSY_JOINS_PER_POLL || !wanted.isEmpty())) {
+        boolean isBusy = recentJoins >= BUSY_JOINS_PER_POLL || connectLimit.isCongested(connecting());
+        if (dialler.isReady() && roster.isComplete() && (!isBusy || !wanted.isEmpty())) {
             wanted.addAll(roster.standbySatellites(node.nodeId()));
             standbys.poll(wanted, dialler);
         }
@@ -363,6 +367,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     public void joined(SatelliteConnection connection) {
         int id = connection.satellite().nodeId();
         failures.remove(id);
+        connectLimit.ended(id, node.loop().nanoTime());
         log.joined(connection.satellite());
         recentJoins++;
         LOG.info("Satellite {} is here: it has connected to this parent", connection.satellite());
@@ -395,6 +400,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         if (!connections.remove(id, connection) || closed) {
             return;
         }
+        connectLimit.ended(id, node.loop().nanoTime());
         if (connection.hasFailed()) {
             list.failed(id, connection.hasAuthenticationFailed(), reason);
         }
