@@ -1,22 +1,21 @@
 package carousel.itests.ring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
-import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.RingLog;
 import carousel.itests.fixture.Soak;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the logs of a Carousel node (3) and a daemon (1) while another daemon (2) joins and leaves their ring. */
@@ -34,8 +33,6 @@ class MixedRingLogIT {
      * for a node that has no link left.
      */
     private static final String BEST_LINK = ".*best link: .*";
-
-    private static final String MISSED_LEAVE = "Failed to receive the leave message";
 
     @TempDir
     Path directory;
@@ -73,7 +70,7 @@ class MixedRingLogIT {
     }
 
     @Test
-    void logsSameLinesAsDaemon() throws Throwable {
+    void logsSameLinesAsDaemon() throws Exception {
         long formedNanos = System.nanoTime();
         awaitMtuDiscovery(1, 2, 3);
         awaitMtuDiscovery(3, 1, 2);
@@ -168,35 +165,31 @@ class MixedRingLogIT {
         assertNodeTwoJoined();
     }
 
-    private void daemonStops() throws Throwable {
-        assertLeavesCleanly(log, 2, 3, () -> ring.cluster().run("stop", "2"));
+    private void daemonStops() throws Exception {
+        ring.cluster().run("stop", "2");
+        ring.awaitRing(1, 3);
+        assertLeftCleanly(log, 2);
         ring.start(2);
         ring.awaitRing(1, 2, 3);
         assertNodeTwoJoined();
     }
 
-    private void carouselNodeStops() throws Throwable {
-        NodeProcess node = ring.node(3);
-        assertLeavesCleanly(new RingLog(ring, 1, 2), 3, 2, () -> assertEquals(0, node.stop(), node::log));
+    private void carouselNodeStops() throws Exception {
+        RingLog daemons = new RingLog(ring, 1, 2);
+        assertEquals(0, ring.node(3).stop(), () -> ring.node(3).log());
+        ring.awaitRing(1, 2);
+        assertLeftCleanly(daemons, 3);
     }
 
-    /**
-     * A leaving node sends its message to one member after the other. If it is preempted in between, the second member
-     * learns of the leave from the first, and logs that it has missed the message.
-     */
-    private void assertLeavesCleanly(RingLog compared, int node, int other, Executable stop) throws Throwable {
-        int[] loggedBefore = {ring.logFile(1).length(), ring.logFile(other).length()};
-        stop.execute();
-        ring.awaitRing(1, other);
-        compared.assertSame(
-                BEST_LINK + "|.*" + MISSED_LEAVE + ".*",
+    private static void assertLeftCleanly(RingLog log, int node) throws Exception {
+        Set<String> logged = log.assertSame(
+                BEST_LINK,
                 "warning [KNET  ] host: host: " + node + " has no active links",
                 "notice  [TOTEM ] A new membership (R) was formed. Members left: " + node,
                 "notice  [QUORUM] Sync left[1]: " + node,
                 "notice  [MAIN  ] Completed service synchronization, ready to provide service.");
-        assertFalse(
-                ring.logFile(1).substring(loggedBefore[0]).contains(MISSED_LEAVE)
-                        && ring.logFile(other).substring(loggedBefore[1]).contains(MISSED_LEAVE),
-                "no member received the leave message");
+        assertTrue(
+                logged.stream().noneMatch(line -> line.contains("Failed to receive the leave message")),
+                logged::toString);
     }
 }
