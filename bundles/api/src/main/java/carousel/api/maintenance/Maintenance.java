@@ -1,0 +1,43 @@
+package carousel.api.maintenance;
+
+import carousel.api.sam.SingletonStatus;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Reads and changes the maintenance modes of the cluster. Every node stores them, so they survive restarts. The sam
+ * bundle registers this service. All methods are thread-safe and do not block.
+ */
+@ProviderType
+public interface Maintenance {
+    /**
+     * Returns the modes that this node knows. After a restart these are the stored ones, until the node has met the
+     * other supervisors.
+     */
+    MaintenanceState state();
+
+    /**
+     * Calls a listener with the current state before returning, and then with each new state until the handle is
+     * closed. The calls are serialized. The listener must not block.
+     */
+    AutoCloseable track(Consumer<MaintenanceState> listener);
+
+    /**
+     * Changes a mode. The future completes when all ring members have stored the change, and the singletons that it
+     * affects have stopped or started. It returns the status of those singletons by name, and completes on the default
+     * asynchronous executor of {@link CompletableFuture}. It fails with a {@link carousel.api.CorosyncException} whose
+     * message gives the cause and the remedy:
+     *
+     * <ul>
+     *   <li>NOT_EXIST: the node or the singleton is unknown
+     *   <li>INVALID_PARAM: the change conflicts with another mode, or the destination cannot run the singleton
+     *   <li>TRY_AGAIN: this node has no quorum
+     *   <li>NOT_SUPPORTED: a ring member does not support maintenance modes
+     *   <li>BUSY: the change was made, but it is not stored on all members or has not taken effect yet
+     *   <li>LIBRARY: the supervisor has stopped, or cannot read its state directory
+     * </ul>
+     */
+    CompletableFuture<SortedMap<String, SingletonStatus>> change(MaintenanceRequest request);
+}

@@ -1,0 +1,9 @@
+/** Maintenance modes: nodes in standby, and singletons that are moved, disabled or frozen. */
+@Export
+@NullMarked
+@Version("1.0.0")
+package carousel.api.maintenance;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
