@@ -1,7 +1,7 @@
-/** Interprets a node's view of the network, and names the faulty nodes and links. */
+/** Names the faulty nodes and links, and collects the problems of the whole cluster. */
 @Export
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 package carousel.api.diagnosis;
 
 import org.jspecify.annotations.NullMarked;
