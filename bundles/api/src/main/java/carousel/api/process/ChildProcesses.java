@@ -1,10 +1,14 @@
 package carousel.api.process;
 
 import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +70,38 @@ public final class ChildProcesses {
     }
 
     /**
+     * Starts a process. Use this instead of {@link ProcessBuilder#start}, which throws an error and leaves the new
+     * process running if the JDK cannot start the thread that waits for it.
+     *
+     * @throws IOException if the program cannot be started; it is not running then
+     */
+    public static Process start(ProcessBuilder builder) throws IOException {
+        Optional<List<String>> earlier = childrenOfThisThread();
+        try {
+            return builder.start();
+        } catch (OutOfMemoryError e) {
+            DaemonThreads.countFailedStart();
+            for (String pid : childrenOfThisThread().orElse(List.of())) {
+                if (earlier.isPresent() && !earlier.get().contains(pid)) {
+                    ProcessHandle.of(Long.parseLong(pid)).ifPresent(ChildProcesses::kill);
+                }
+            }
+            throw new IOException("the node is at its task limit or short of memory", e);
+        }
+    }
+
+    /** Returns the ids of the processes that the current thread has started, if the kernel lists them. */
+    private static Optional<List<String>> childrenOfThisThread() {
+        // Unlike a channel, this stream also works on an interrupted thread.
+        try (InputStream list = new FileInputStream("/proc/thread-self/children")) {
+            String pids = new String(list.readAllBytes(), StandardCharsets.US_ASCII).strip();
+            return Optional.of(pids.isEmpty() ? List.of() : List.of(pids.split(" ", -1)));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
      * Waits for a process to exit. Kills it and its descendants on a timeout or an interrupt.
      *
      * @return true if the process exited by itself within the timeout
@@ -83,6 +119,12 @@ public final class ChildProcesses {
         }
     }
 
+    private static void kill(ProcessHandle process) {
+        List<ProcessHandle> descendants = process.descendants().toList();
+        process.destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+
     /** Returns whether this system's {@code env} can reset signals. BusyBox and old versions of coreutils cannot. */
     public static boolean canResetSignals() {
         // Only success is cached, because a failure may be a temporary shortage of processes or memory.
@@ -94,11 +136,10 @@ public final class ChildProcesses {
 
     private static boolean probeSignalReset() {
         try {
-            Process probe = new ProcessBuilder(SIGNAL_RESET)
+            Process probe = start(new ProcessBuilder(SIGNAL_RESET)
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+                    .redirectError(ProcessBuilder.Redirect.DISCARD));
             return probe.waitFor() == 0;
         } catch (IOException e) {
             return false;

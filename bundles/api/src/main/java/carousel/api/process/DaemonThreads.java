@@ -1,24 +1,72 @@
 package carousel.api.process;
 
+import java.security.PrivilegedAction;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** Creates named threads that do not keep the JVM alive. Thread-safe. */
+/**
+ * Creates named threads that do not keep the JVM alive. If such a thread cannot be started, {@link Thread#start} throws
+ * a {@link ThreadStartException} instead of an {@link OutOfMemoryError}. For executors, see {@link ThreadPools}.
+ * Thread-safe.
+ */
 public final class DaemonThreads {
+    /** From this version on, a thread no longer inherits an access control context. */
+    private static final int JAVA_WITHOUT_ACCESS_CONTROL = 24;
+
+    private static final AtomicLong FAILED_STARTS = new AtomicLong();
+
     private DaemonThreads() {}
 
     /** Returns a factory whose threads all have this name. */
     public static ThreadFactory named(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return task -> create(name, task);
     }
 
-    /** Runs the task on a new thread, and returns that thread. */
+    /** Returns a new thread that has not been started yet. */
+    @SuppressWarnings("removal")
+    public static Thread create(String name, Runnable task) {
+        if (Runtime.version().feature() >= JAVA_WITHOUT_ACCESS_CONTROL) {
+            return new DaemonThread(name, task);
+        }
+        // The thread would otherwise keep the class loaders of all callers alive, even after their bundles are updated.
+        return java.security.AccessController.doPrivileged(
+                (PrivilegedAction<Thread>) () -> new DaemonThread(name, task));
+    }
+
+    /**
+     * Runs the task on a new thread, and returns that thread.
+     *
+     * @throws ThreadStartException if the operating system denies the thread
+     */
     public static Thread start(String name, Runnable task) {
-        Thread thread = named(name).newThread(task);
+        Thread thread = create(name, task);
         thread.start();
         return thread;
+    }
+
+    /** Returns how many starts of threads from this class and from {@link ThreadPools} have failed. */
+    public static long failedStarts() {
+        return FAILED_STARTS.get();
+    }
+
+    static void countFailedStart() {
+        FAILED_STARTS.incrementAndGet();
+    }
+
+    private static final class DaemonThread extends Thread {
+        DaemonThread(String name, Runnable task) {
+            super(task, name);
+            setDaemon(true);
+        }
+
+        @Override
+        public synchronized void start() {
+            try {
+                super.start();
+            } catch (OutOfMemoryError e) {
+                countFailedStart();
+                throw new ThreadStartException(getName(), e);
+            }
+        }
     }
 }

@@ -1,7 +1,7 @@
 /** Starts threads and programs for the node's bundles. */
 @Export
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 package carousel.api.process;
 
 import org.jspecify.annotations.NullMarked;

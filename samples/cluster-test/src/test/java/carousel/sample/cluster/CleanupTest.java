@@ -17,9 +17,10 @@ import org.junit.jupiter.api.Timeout;
 class CleanupTest {
     /**
      * Idle threads that exit later by themselves: JNA's cleaner after 30 s, and the JDK's process reaper after a
-     * minute.
+     * minute. The JDK's timer for futures is shared by the whole JVM, like the common pool.
      */
-    private static final Set<String> LINGERING_THREADS = Set.of("JNA Cleaner", "process reaper");
+    private static final Set<String> LINGERING_THREADS =
+            Set.of("JNA Cleaner", "process reaper", "CompletableFutureDelayScheduler");
 
     private static final long TIMEOUT_MILLIS = 30_000;
 
