@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class Program {
     private static final int DEFAULT_MAX_OUTPUT_BYTES = 1 << 20;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int NOT_EXECUTABLE_STATUS = 126;
+    private static final int NOT_FOUND_STATUS = 127;
 
     /**
      * The result of a run.
@@ -41,6 +43,23 @@ public final class Program {
             return status == 0;
         }
     }
+
+    /** What a program that was run as a check says about the thing that it checks. */
+    public enum Outcome {
+        /** The program exited with status 0. */
+        PASSED,
+        /** The program exited with another status, or timed out. */
+        FAILED,
+        /** The node could not run the program, so the state of the checked thing is unknown. */
+        NOT_RUN
+    }
+
+    /**
+     * The result of {@link #check}.
+     *
+     * @param reason why the check did not pass, such as {@code exited with status 1}; empty if it passed
+     */
+    public record Verdict(Outcome outcome, String reason) {}
 
     private final ProcessBuilder builder;
     private @Nullable String input;
@@ -122,15 +141,41 @@ public final class Program {
         }
     }
 
+    /**
+     * Runs the program like {@link #run}, and tells a failed check from one that the node could not run. A check was not
+     * run if it could not be started, or if it exited with status 126 or 127. Shells and wrappers such as {@code env}
+     * and {@code setsid} use these for a command that they cannot execute.
+     *
+     * @throws InterruptedException after killing the program and its descendants
+     */
+    public Verdict check(Duration timeout) throws InterruptedException {
+        Result result;
+        try {
+            result = run(timeout);
+        } catch (IOException e) {
+            return new Verdict(Outcome.NOT_RUN, "could not be started: " + e.getMessage());
+        }
+        if (result.timedOut()) {
+            return new Verdict(Outcome.FAILED, "did not exit within " + timeout.toMillis() + " ms and was killed");
+        }
+        String exit = "exited with status " + result.status();
+        return switch (result.status()) {
+            case 0 -> new Verdict(Outcome.PASSED, "");
+            case NOT_EXECUTABLE_STATUS -> new Verdict(Outcome.NOT_RUN, exit + " (command not executable)");
+            case NOT_FOUND_STATUS -> new Verdict(Outcome.NOT_RUN, exit + " (command not found)");
+            default -> new Verdict(Outcome.FAILED, exit);
+        };
+    }
+
     private Process start() throws IOException {
         if (input == null) {
-            return builder.start();
+            return ChildProcesses.start(builder);
         }
         // Writing to a pipe would block if the program does not read it.
         Path file = Files.createTempFile("carousel", ".input");
         try {
             Files.writeString(file, input);
-            return builder.redirectInput(file.toFile()).start();
+            return ChildProcesses.start(builder.redirectInput(file.toFile()));
         } finally {
             Files.deleteIfExists(file);
         }

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.text.process.Program.Outcome;
 import carousel.text.process.Program.Result;
+import carousel.text.process.Program.Verdict;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -37,6 +39,20 @@ class ProgramTest {
         assertEquals(
                 new Result(2, "one\n", false), shell(script).discardErrors().run(LONG));
         assertEquals(new Result(2, "", false), shell(script).discardOutput().run(LONG));
+    }
+
+    @Test
+    void checkFailsOnlyIfTheProgramRan() throws Exception {
+        assertEquals(new Verdict(Outcome.PASSED, ""), shell("true").check(LONG));
+        assertEquals(
+                new Verdict(Outcome.FAILED, "exited with status 3"),
+                shell("exit 3").check(LONG));
+        assertEquals(Outcome.FAILED, shell("sleep 300").check(SHORT).outcome());
+        assertEquals(
+                Outcome.NOT_RUN,
+                Program.of(List.of("/no/such/check")).check(LONG).outcome());
+        assertEquals(Outcome.NOT_RUN, shell("/no/such/check").check(LONG).outcome());
+        assertEquals(Outcome.NOT_RUN, shell("/dev/null").check(LONG).outcome());
     }
 
     @Test
