@@ -6,6 +6,7 @@ import carousel.api.config.ConfigurationProblem;
 import carousel.api.node.ExitStatus;
 import carousel.api.transport.TransportProvider;
 import carousel.config.internal.check.LinkSections;
+import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.grammar.Release;
 import carousel.config.internal.installation.MissingBundles;
 import carousel.config.internal.installation.NodeInstallation;
@@ -47,6 +48,7 @@ public final class CheckCommand {
 
             Mistakes that "corosync -t" accepts are reported as warnings. These are mistakes in the sections quorum, sam,
             satellites, maglev, nozzle and resources, in system.priority, and in the settings files.
+            A misspelt key of a supervised application is an error.
             A transport, crypto model or compression model that no bundle offers is an error.
             With encryption, the key file must exist. With logfile, its directory must exist.
             The check does not verify that the node's addresses belong to this machine.
@@ -123,7 +125,8 @@ public final class CheckCommand {
         checkStart(options, configuration);
         MissingBundles missing = new MissingBundles(installation, configuration);
         warnings.addAll(missing.warnings(transports));
-        warnings.addAll(validators.ofSections(configuration));
+        List<String> failures = new ArrayList<>(missing.errors());
+        warnings.addAll(validators.ofSections(configuration, failures::add));
         warnings.addAll(ServiceIds.conflicts(installation, configuration));
         if (missing.usesKnet() && usesDefaultEncryption(configuration.keys())) {
             output.println("note: the file has no crypto_cipher and no crypto_hash, so this node does not encrypt."
@@ -131,7 +134,9 @@ public final class CheckCommand {
                     + " with this node. Set crypto_cipher and crypto_hash, or put the version of your Corosync"
                     + " daemons in " + Release.KEY + ".");
         }
-        CorosyncConfigurationReader.requireProviders(options.file(), missing.errors());
+        Problems problems = new Problems(options.file().toString());
+        failures.forEach(problems::plain);
+        problems.throwIfAny();
     }
 
     /** Warns about problems that would prevent the node from starting although {@code corosync -t} accepts them. */

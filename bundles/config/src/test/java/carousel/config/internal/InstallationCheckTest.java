@@ -64,6 +64,24 @@ class InstallationCheckTest {
         }
     }
 
+    /** Finds an error in one misspelt key, and never finds a program. */
+    public static final class Strict implements SectionValidator {
+        @Override
+        public List<String> validate(ClusterConfiguration configuration) {
+            return List.of();
+        }
+
+        @Override
+        public List<String> errors(ClusterConfiguration configuration) {
+            return configuration.keys().containsKey("sam.application.0.usr") ? List.of("usr is misspelt") : List.of();
+        }
+
+        @Override
+        public Map<String, String> rejectedByHost(ClusterConfiguration configuration) {
+            return Map.of("application web", "there is no program /srv/web");
+        }
+    }
+
     @BeforeEach
     void install() throws IOException {
         bundle("bundles/udp", "osgi.service;objectClass:List<String>=\"a,b\",carousel.transport;name=udp", Map.of());
@@ -182,6 +200,15 @@ class InstallationCheckTest {
         assertEquals(0, check(PLAIN));
         assertPrinted("the check is incomplete, because " + Broken.class.getName());
         assertPrinted("warning: echo node 1\n");
+    }
+
+    @Test
+    void failsForAValidatorsErrorButNotForWhatThisHostLacks() throws IOException {
+        bundle("bundles/strict", "", Map.of(SERVICES + SectionValidator.class.getName(), Strict.class.getName()));
+        assertEquals(0, check(PLAIN));
+        assertPrinted("warning: this host rejects application web: there is no program /srv/web\n");
+        assertEquals(8, check(PLAIN + "sam {\napplication {\nusr: nobody\n}\n}\n"));
+        assertPrinted("usr is misspelt");
     }
 
     @Test

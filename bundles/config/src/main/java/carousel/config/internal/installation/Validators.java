@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -38,9 +39,16 @@ public final class Validators implements AutoCloseable {
         }
     }
 
-    /** Returns the errors in the corosync.conf sections that individual bundles parse, such as {@code sam}. */
-    public List<String> ofSections(ClusterConfiguration configuration) {
-        return run(SectionValidator.class, validator -> validator.validate(configuration));
+    /** Returns the warnings about the corosync.conf sections that individual bundles parse, such as {@code sam}. */
+    public List<String> ofSections(ClusterConfiguration configuration, Consumer<String> errors) {
+        return run(SectionValidator.class, validator -> {
+            validator.errors(configuration).forEach(errors);
+            List<String> warnings = new ArrayList<>(validator.validate(configuration));
+            validator
+                    .rejectedByHost(configuration)
+                    .forEach((subject, reason) -> warnings.add("this host rejects " + subject + ": " + reason));
+            return warnings;
+        });
     }
 
     /** Returns the errors in the settings with this OSGi configuration PID. */
