@@ -213,14 +213,21 @@ class ReloadTest {
                 List.of(
                         "new config has different address for link 1 (addr changed from 10.0.1.2 to 10.0.1.3). Internal"
                                 + " value was NOT changed.",
-                        CANNOT),
+                        CANNOT,
+                        "The file gives b (id 2) a different address on link 1 (10.0.1.3 instead of 10.0.1.2), which"
+                                + " running nodes cannot apply. Remove the node and join it again with the new address."
+                                + " To move all nodes, add a link and remove this one."),
                 errors(totem() + TWO_LINKS, totem() + TWO_LINKS.replace("10.0.1.2", "10.0.1.3")));
     }
 
     @Test
     void rejectsTransportChangeOfActiveLink() {
         assertEquals(
-                List.of("New config has different knet transport for link 0. Internal value was NOT changed.", CANNOT),
+                List.of(
+                        "New config has different knet transport for link 0. Internal value was NOT changed.",
+                        CANNOT,
+                        "The transport of link 0 cannot change from udp to sctp. Add a link with the new transport, and"
+                                + " remove this one."),
                 errors(totem() + TWO_LINKS, totem("interface {", "knet_transport: sctp", "}") + TWO_LINKS));
     }
 

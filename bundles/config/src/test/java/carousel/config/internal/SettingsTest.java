@@ -528,7 +528,7 @@ class SettingsTest {
         assertTrue(
                 read.warnings()
                         .get(0)
-                        .endsWith(": sam.application.recovry is unknown to Corosync; did you mean recovery?"),
+                        .endsWith(": sam.application.recovry is unknown to Carousel; did you mean recovery?"),
                 read.warnings().get(0));
     }
 }

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,30 @@ final class SpellingCheck {
     /** Features that are configured in their own settings file instead of corosync.conf. */
     private static final Set<String> WITH_SETTINGS_FILE = Set.of("administration", "console", "metrics", "notify");
 
+    /** Matches the paths in the sections that only Carousel reads. */
+    private static final Pattern OWN_SECTIONS = Pattern.compile("(sam|satellites|maglev)(\\..*)?");
+
+    /** The keys that Carousel adds to Corosync's section {@code totem}. */
+    private static final Set<String> OWN_TOTEM_KEYS = Set.of(
+            "corosync_release",
+            "extra_sections",
+            "failure_detection",
+            "quarantine_time",
+            "token_parking",
+            "track_host_names");
+
+    /** {@code carousel cluster} recognises these words, and rejects a change that adds such a key or section. */
+    private static final String UNKNOWN_TO_CAROUSEL = " is unknown to Carousel";
+
     private SpellingCheck() {}
+
+    private static boolean isOwn(String path) {
+        return OWN_SECTIONS.matcher(path).matches();
+    }
+
+    private static String unknownIn(String section) {
+        return isOwn(section) ? UNKNOWN_TO_CAROUSEL : " is unknown to Corosync";
+    }
 
     /** Returns a warning for an unknown or misplaced key, or null if the key is acceptable. */
     static @Nullable String ofKey(String section, String key) {
@@ -35,13 +59,14 @@ final class SpellingCheck {
         String path = section + "." + key;
         String near = nearest(key, KnownKeys.keys(section));
         if (near != null) {
-            return path + " is unknown to Corosync; did you mean " + near.replace("ringX", "ring0") + "?";
+            return path + (OWN_TOTEM_KEYS.contains(near) ? " is unknown" : unknownIn(section)) + "; did you mean "
+                    + near.replace("ringX", "ring0") + "?";
         }
         if (KnownKeys.isOpen(section)) {
             return null;
         }
         String place = placementHint(key);
-        return path + " is unknown to Corosync" + (place == null ? " and has no effect" : "; " + place);
+        return path + unknownIn(section) + (place == null ? " and has no effect" : "; " + place);
     }
 
     /** Returns a hint that names the section in which a key belongs, or null unless one or two sections have it. */
@@ -77,7 +102,8 @@ final class SpellingCheck {
                 .filter(known -> lastName(known).equals(name))
                 .toList();
         if (!owners.isEmpty()) {
-            return "the section " + name + " is misplaced; it belongs in " + parents(owners);
+            return "the section " + (isOwn(parent) ? path + UNKNOWN_TO_CAROUSEL : name + " is misplaced")
+                    + "; it belongs in " + parents(owners);
         }
         List<String> siblings = KnownKeys.sections().stream()
                 .filter(known -> known.equals(GrammarParser.join(parent, lastName(known))))
@@ -85,9 +111,10 @@ final class SpellingCheck {
                 .toList();
         String near = nearest(name, siblings);
         if (near != null) {
-            return "the section " + path + " is unknown to Corosync; did you mean " + near + "?";
+            return "the section " + path + unknownIn(GrammarParser.join(parent, near)) + "; did you mean " + near + "?";
         }
-        return KnownKeys.isOpen(parent) ? null : "the section " + path + " is unknown and has no effect" + advice(path);
+        String unknown = isOwn(parent) ? UNKNOWN_TO_CAROUSEL : " is unknown";
+        return KnownKeys.isOpen(parent) ? null : "the section " + path + unknown + " and has no effect" + advice(path);
     }
 
     private static String advice(String unknownSection) {

@@ -9,6 +9,7 @@ import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.config.ReloadPlan.KeyChange;
 import carousel.api.config.ReloadPlan.LinkChange;
+import carousel.api.node.NodeNames;
 import carousel.config.internal.check.ConfigurationMap;
 import carousel.config.internal.grammar.Problems;
 import java.net.InetAddress;
@@ -103,6 +104,10 @@ public final class ConfigurationComparison {
                     problems.plain("new config has different address for link " + link + " (addr changed from "
                             + AddressText.of(old) + " to " + AddressText.of(read)
                             + "). Internal value was NOT changed.");
+                    problems.note("The file gives " + NodeNames.of(running).describe(node.nodeId())
+                            + " a different address on link " + link + " (" + AddressText.of(read) + " instead of "
+                            + AddressText.of(old) + "), which running nodes cannot apply. Remove the node and join it"
+                            + " again with the new address. To move all nodes, add a link and remove this one.");
                     interfaceChanged = true;
                 } else if (old != null
                         && read == null
@@ -119,6 +124,8 @@ public final class ConfigurationComparison {
             if (read != null && !read.transport().equals(open.transport())) {
                 problems.plain("New config has different knet transport for link " + link
                         + ". Internal value was NOT changed.");
+                problems.note("The transport of link " + link + " cannot change from " + open.transport() + " to "
+                        + read.transport() + ". Add a link with the new transport, and remove this one.");
                 interfaceChanged = true;
             }
         }

@@ -84,17 +84,35 @@ class SpellingCheckTest {
                 "the section db is unknown and has no effect; if another program reads it, list it in"
                         + " totem.extra_sections",
                 SpellingCheck.ofSection("", "db"));
-        assertEquals("the section sam.shop is unknown and has no effect", SpellingCheck.ofSection("sam", "sam.shop"));
+        assertEquals(
+                "the section sam.shop is unknown to Carousel and has no effect",
+                SpellingCheck.ofSection("sam", "sam.shop"));
         assertNull(SpellingCheck.ofSection("maglev", "maglev.vip"));
         assertNull(SpellingCheck.ofSection("satellites", "satellites.node"));
         assertNull(SpellingCheck.ofSection("sam.application", "sam.application.environment"));
     }
 
     @Test
+    void doesNotBlameCorosyncForNamesOfCarousel() {
+        assertEquals(
+                "sam.application.singelton is unknown to Carousel; did you mean singleton?",
+                SpellingCheck.ofKey("sam.application", "singelton"));
+        assertEquals(
+                "the section maglve is unknown to Carousel; did you mean maglev?",
+                SpellingCheck.ofSection("", "maglve"));
+        assertEquals(
+                "the section sam.environment is unknown to Carousel; it belongs in sam.application",
+                SpellingCheck.ofSection("sam", "sam.environment"));
+        assertEquals(
+                "totem.token_parkng is unknown; did you mean token_parking?",
+                SpellingCheck.ofKey("totem", "token_parkng"));
+    }
+
+    @Test
     void checksTheKeysOfASatelliteWhateverItsName() {
         assertNull(SpellingCheck.ofKey("satellites.edge", "address"));
         assertEquals(
-                "satellites.edge.parent is unknown to Corosync; did you mean parents?",
+                "satellites.edge.parent is unknown to Carousel; did you mean parents?",
                 SpellingCheck.ofKey("satellites.edge", "parent"));
     }
 
