@@ -14,6 +14,10 @@ public final class QuorumValidator implements SectionValidator {
         QuorumConfiguration quorum = configuration.quorum();
         if (quorum.provider() == QuorumConfiguration.Provider.VOTEQUORUM) {
             VoteRules.of(quorum, configuration.local().nodeId(), message -> messages.add("quorum: " + message));
+            quorum.tieBreakerNode().nodeIds().stream()
+                    .filter(id -> configuration.nodes().stream().noneMatch(node -> node.nodeId() == id))
+                    .forEach(id -> messages.add("quorum: auto_tie_breaker_node refers to the node id "
+                            + Integer.toUnsignedString(id) + ", which is not in the nodelist"));
         }
         return messages;
     }

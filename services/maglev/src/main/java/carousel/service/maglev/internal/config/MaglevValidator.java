@@ -1,16 +1,64 @@
 package carousel.service.maglev.internal.config;
 
+import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SectionValidator;
+import carousel.text.Printable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Validates the section {@code maglev} for {@code carousel check}. The parser stops at the first mistake. */
 public final class MaglevValidator implements SectionValidator {
+    private static final Pattern NODE_KEY =
+            Pattern.compile("maglev\\.(?:floating\\.[^.]+\\.priority|tunnel6?)\\.([0-9]{1,10})");
+    private static final Pattern APPLICATION_KEY = Pattern.compile("maglev\\.floating\\.[^.]+\\.application");
+    private static final Pattern APPLICATION_NAME = Pattern.compile("sam\\.application\\.[0-9]+\\.name");
+    private static final Pattern COMMAND_KEY = Pattern.compile("maglev\\.command\\.(.+)");
 
     @Override
     public List<String> validate(ClusterConfiguration configuration) {
-        return validate(configuration.keys());
+        List<String> mistakes = new ArrayList<>(validate(configuration.keys()));
+        configuration.keys().forEach((key, value) -> {
+            String missing = missingName(key, value, configuration);
+            if (missing != null) {
+                mistakes.add("maglev: " + key + " refers to " + missing);
+            }
+        });
+        return mistakes;
+    }
+
+    /** Describes the name in a setting that nothing in the file has, or returns null. The parser accepts these. */
+    private static @Nullable String missingName(String key, String value, ClusterConfiguration configuration) {
+        NavigableMap<String, String> keys = configuration.keys();
+        Matcher node = NODE_KEY.matcher(key);
+        if (node.matches()
+                && configuration.nodes().stream()
+                        .noneMatch(
+                                listed -> Integer.toUnsignedLong(listed.nodeId()) == Long.parseLong(node.group(1)))) {
+            return "the node id " + node.group(1) + ", which is not in the nodelist";
+        }
+        if (APPLICATION_KEY.matcher(key).matches()
+                && !value.isEmpty()
+                && keys.entrySet().stream()
+                        .noneMatch(entry -> entry.getValue().equals(value)
+                                && APPLICATION_NAME.matcher(entry.getKey()).matches())) {
+            return "the application " + Printable.of(value) + ", which is not in the section sam";
+        }
+        Matcher command = COMMAND_KEY.matcher(key);
+        if (command.matches() && !"command".equals(keys.get("maglev.check." + command.group(1) + ".type"))) {
+            return "the check " + command.group(1) + ", but maglev.check has none of that name with the type command";
+        }
+        return null;
+    }
+
+    @Override
+    public List<ChangeEffect> effects(ClusterConfiguration running, ClusterConfiguration next) {
+        return MaglevEffects.of(running, next);
     }
 
     /** Validates the keys that begin with {@code maglev.}, and returns the mistakes. */

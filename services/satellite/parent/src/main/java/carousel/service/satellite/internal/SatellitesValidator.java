@@ -1,20 +1,40 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.NodeConfiguration;
 import carousel.api.config.SectionValidator;
 import carousel.satellite.link.LinkSecurity;
+import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Validates a parent's {@code satellites} section and its key or certificates for {@code carousel check}. */
 public final class SatellitesValidator implements SectionValidator {
+    private static final Pattern PARENTS_KEY = Pattern.compile("satellites\\.[^.]+\\.parents");
+
     @Override
     public List<String> validate(ClusterConfiguration configuration) {
         SatelliteSettings settings = SatelliteSettings.of(configuration);
         List<String> messages = new ArrayList<>(settings.problems());
+        Set<Integer> members =
+                configuration.nodes().stream().map(NodeConfiguration::nodeId).collect(Collectors.toSet());
+        configuration.keys().forEach((key, value) -> {
+            if (PARENTS_KEY.matcher(key).matches()) {
+                Stream.of(value.split("[ ,]+"))
+                        .filter(id -> id.matches("-?[0-9]{1,9}") && !members.contains(Integer.valueOf(id)))
+                        .forEach(id ->
+                                messages.add(key + " refers to the node id " + id + ", which is not in the nodelist"));
+            }
+        });
         if (!settings.satellites().isEmpty()) {
             try {
                 LinkSecurity.of(configuration, LinkSecurity.Role.PARENT);
@@ -23,5 +43,25 @@ public final class SatellitesValidator implements SectionValidator {
             }
         }
         return messages;
+    }
+
+    @Override
+    public List<ChangeEffect> effects(ClusterConfiguration running, ClusterConfiguration next) {
+        Map<Integer, Satellite> after = SatelliteSettings.of(next).satellites();
+        List<String> names = SatelliteSettings.of(running).satellites().values().stream()
+                .filter(old -> {
+                    Satellite now = after.get(old.nodeId());
+                    return now == null || !now.address().equals(old.address());
+                })
+                .map(Satellite::name)
+                .toList();
+        if (names.isEmpty()) {
+            return List.of();
+        }
+        return List.of(ChangeEffect.disruptive(
+                names.size() == 1
+                        ? "Satellite " + names.get(0) + " is disconnected."
+                        : names.size() + " satellites are disconnected, from " + names.get(0) + " to "
+                                + names.get(names.size() - 1) + "."));
     }
 }

@@ -1,0 +1,94 @@
+package carousel.service.maglev.internal.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import carousel.api.config.ChangeEffect;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.NodeConfiguration;
+import carousel.itest.doubles.KeyOnlyConfiguration;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MaglevValidatorTest {
+    private static final Map<String, String> VALID = Map.of(
+            "sam.application.0.name", "web",
+            "sam.application.0.user", "nobody",
+            "maglev.floating.web.addr", "192.0.2.20",
+            "maglev.floating.web.application", "web",
+            "maglev.floating.web.priority.2", "200",
+            "maglev.floating.web.check", "alive",
+            "maglev.check.alive.type", "command",
+            "maglev.command.alive", "/bin/true",
+            "maglev.vip.shop.addr", "192.0.2.30",
+            "maglev.pool.shop.backends", "10.0.0.1 10.0.0.2");
+    private static final List<NodeConfiguration> NODES =
+            List.of(new NodeConfiguration(1, "a", new TreeMap<>()), new NodeConfiguration(2, "b", new TreeMap<>()));
+
+    private final MaglevValidator validator = new MaglevValidator();
+
+    private static ClusterConfiguration file(Map<String, String> keys) {
+        return KeyOnlyConfiguration.of(Path.of("corosync.conf"), keys, NODES);
+    }
+
+    private static ClusterConfiguration with(String key, String value) {
+        Map<String, String> keys = new HashMap<>(VALID);
+        keys.put("maglev." + key, value);
+        return file(keys);
+    }
+
+    @Test
+    void acceptsNamesThatExist() {
+        assertEquals(List.of(), validator.validate(file(VALID)));
+        assertEquals(List.of(), validator.effects(file(VALID), file(VALID)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            floating.web.application | wbe       | the application wbe, which is not in the section sam
+            floating.web.application | nobody    | the application nobody, which is not in the section sam
+            floating.web.priority.3  | 100       | the node id 3, which is not in the nodelist
+            tunnel.4294967295        | 10.0.0.9  | the node id 4294967295, which is not in the nodelist
+            command.aliev            | /bin/true | the check aliev, but maglev.check has none of that name with the type command
+            """)
+    void reportsNamesThatReferToNothing(String key, String value, String missing) {
+        assertEquals(List.of("maglev: maglev." + key + " refers to " + missing), validator.validate(with(key, value)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            floating.web.priority.1           | 0          | true  | Floating address web moves if a owns it.
+            floating.web.preempt              | yes        | true  | Floating address web moves to the working node with the highest priority.
+            floating.web.application          | db         | true  | Floating address web is released unless its owner runs db.
+            floating.db.addr                  | 192.0.2.21 | false | Floating address db (192.0.2.21) starts on one node.
+            pool.shop.backends                | 10.0.0.1   | true  | Backend 10.0.0.2 of pool shop is removed.
+            pool.shop.backend.10.0.0.1.weight | 0          | false | Backend 10.0.0.1 of pool shop drains.
+            pool.shop.backend.10.0.0.1.state  | disabled   | true  | Backend 10.0.0.1 of pool shop gets no more packets.
+            """)
+    void predictsTheEffectOfOneKey(String key, String value, boolean isDisruptive, String description) {
+        assertEquals(
+                List.of(new ChangeEffect(description, isDisruptive)), validator.effects(file(VALID), with(key, value)));
+    }
+
+    @Test
+    void predictsTheEffectsOfRemovals() {
+        assertEquals(
+                List.of(
+                        ChangeEffect.disruptive("Floating address web (192.0.2.20) is released."),
+                        ChangeEffect.disruptive("Virtual address shop (192.0.2.30, TCP) stops.")),
+                validator.effects(file(VALID), file(Map.of())));
+        assertEquals(
+                List.of(ChangeEffect.disruptive("Floating address web moves if b owns it.")),
+                validator.effects(file(VALID), file(VALID).withNodes(NODES.subList(0, 1))));
+    }
+
+    @Test
+    void rejectedSectionHasNoEffect() {
+        assertEquals(List.of(), validator.effects(file(VALID), with("floating.web.addr", "none")));
+    }
+}
