@@ -1,0 +1,87 @@
+package carousel.service.sam.internal;
+
+import static carousel.api.config.ChangeEffect.disruptive;
+import static carousel.api.config.ChangeEffect.harmless;
+
+import carousel.api.config.ChangeEffect;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.NodeConfiguration;
+import carousel.api.node.NodeNames;
+import carousel.api.sam.Application;
+import carousel.service.sam.internal.config.ConfigurationSection;
+import carousel.service.sam.internal.config.SamConfiguration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Predicts which applications a new corosync.conf starts, stops, restarts or moves, for {@code carousel cluster}. */
+final class SamEffects {
+    private SamEffects() {}
+
+    static List<ChangeEffect> of(ClusterConfiguration running, ClusterConfiguration next) {
+        SamConfiguration before = read(running);
+        SamConfiguration after = read(next);
+        Map<String, Application> unmatched = new LinkedHashMap<>();
+        before.applications().forEach(application -> unmatched.put(application.name(), application));
+        List<Integer> leaving = new ArrayList<>(
+                running.nodes().stream().map(NodeConfiguration::nodeId).toList());
+        leaving.removeAll(next.nodes().stream().map(NodeConfiguration::nodeId).toList());
+
+        List<ChangeEffect> effects = new ArrayList<>();
+        for (Application application : after.applications()) {
+            Application old = unmatched.remove(application.name());
+            if (old == null) {
+                // An application with rejected settings may still run with earlier ones.
+                effects.add(
+                        before.rejected().containsKey(application.name())
+                                ? disruptive(subject(application) + " starts or restarts" + place(application))
+                                : harmless(subject(application) + " starts" + place(application)));
+            } else if (!old.equals(application)) {
+                effects.add(disruptive(restart(old, application)));
+            } else if (!leaving.isEmpty()) {
+                effects.add(disruptive(subject(old) + (old.isSingleton() ? " moves if it runs on " : " stops on ")
+                        + NodeNames.of(running).list(leaving) + "."));
+            }
+        }
+        for (Application old : unmatched.values()) {
+            effects.add(
+                    after.rejected().containsKey(old.name())
+                            ? disruptive(subject(old) + " keeps its old settings, and does not start after a restart"
+                                    + " of its node.")
+                            : disruptive(subject(old) + " stops" + (old.isSingleton() ? "." : " on every node.")));
+        }
+        for (String name : before.rejected().keySet()) {
+            if (!after.rejected().containsKey(name)
+                    && after.applications().stream()
+                            .noneMatch(application -> application.name().equals(name))) {
+                effects.add(disruptive("Application " + name + " stops if it still runs with earlier settings."));
+            }
+        }
+        return effects;
+    }
+
+    private static String restart(Application old, Application now) {
+        if (old.isSingleton() == now.isSingleton()) {
+            return subject(now) + " restarts" + (now.isSingleton() ? " on its owner." : " on every node at once.");
+        }
+        return now.isSingleton()
+                ? subject(old) + " stops on every node, and then starts on one as a singleton."
+                : subject(old) + " is no longer a singleton. It restarts, and then runs on every node.";
+    }
+
+    private static String subject(Application application) {
+        return (application.isSingleton() ? "Singleton " : "Application ") + application.name();
+    }
+
+    private static String place(Application application) {
+        return application.isSingleton() ? " on one node." : " on every node.";
+    }
+
+    /** Parses the section. The stand-in for a Java command keeps every setting, so that each change shows. */
+    private static SamConfiguration read(ClusterConfiguration configuration) {
+        return ConfigurationSection.read(
+                configuration,
+                (mainClass, classPath, options) -> List.of("java", options + " " + classPath, mainClass));
+    }
+}
