@@ -153,6 +153,7 @@ public final class ApplicationKeys {
                         + " contains a NUL character, which cannot be passed to a program");
             }
         });
+        MisspeltKeys.reject(keys.keySet());
         String name = keys.getOrDefault("name", "");
         if (!isName(name)) {
             throw new IllegalArgumentException("its name is \"" + name
@@ -182,7 +183,6 @@ public final class ApplicationKeys {
     }
 
     private String account(String key) {
-        rejectOtherCase(key);
         String value = keys.get(key);
         if (value == null) {
             return "";
@@ -197,22 +197,12 @@ public final class ApplicationKeys {
     }
 
     private boolean isSingleton() {
-        rejectOtherCase("singleton");
         boolean isSingleton = values.flag("singleton", false);
         if (isSingleton && values.flag("spare", false)) {
             throw new IllegalArgumentException(
                     "a singleton cannot have a spare, which would start without a fencing token; remove spare");
         }
         return isSingleton;
-    }
-
-    /** Unknown keys cause only a warning, but ignoring this one would run the application as root or on all nodes. */
-    private void rejectOtherCase(String key) {
-        for (String written : keys.keySet()) {
-            if (written.equalsIgnoreCase(key) && !written.equals(key)) {
-                throw new IllegalArgumentException("its key " + written + " must be written as " + key);
-            }
-        }
     }
 
     private boolean hasSpare() {

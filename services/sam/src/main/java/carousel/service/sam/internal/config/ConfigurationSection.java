@@ -34,7 +34,7 @@ public final class ConfigurationSection {
         SortedMap<String, String> rejected = new TreeMap<>();
         Set<String> names = new HashSet<>();
         sections(all).forEach((number, keys) -> {
-            String name = keys.getOrDefault("name", "number " + (number + 1));
+            String name = name(number, keys);
             try {
                 Application application = ApplicationKeys.parse(keys, java);
                 if (!names.add(name)) {
@@ -51,6 +51,23 @@ public final class ConfigurationSection {
         });
         applications.removeIf(application -> rejected.containsKey(application.name()));
         return new SamConfiguration(applications, rejected);
+    }
+
+    private static String name(int number, Map<String, String> keys) {
+        return keys.getOrDefault("name", "number " + (number + 1));
+    }
+
+    /** Returns the error of each application that has a misspelt key, by name. */
+    public static SortedMap<String, String> misspelt(ClusterConfiguration configuration) {
+        SortedMap<String, String> errors = new TreeMap<>();
+        sections(configuration.keys()).forEach((number, keys) -> {
+            try {
+                MisspeltKeys.reject(keys.keySet());
+            } catch (IllegalArgumentException e) {
+                errors.putIfAbsent(name(number, keys), String.valueOf(e.getMessage()));
+            }
+        });
+        return errors;
     }
 
     /** Returns whether any application is meant to be a singleton, even if its settings are rejected. */

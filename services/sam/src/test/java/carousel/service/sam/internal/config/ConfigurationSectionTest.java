@@ -66,4 +66,29 @@ class ConfigurationSectionTest {
                         "it requires quorum, but no quorum provider is configured; set quorum.provider to corosync_votequorum"),
                 read(false, keys).rejected());
     }
+
+    private static SamConfiguration readWith(String key) {
+        return read(
+                true,
+                Map.of(
+                        "sam.application.0.name",
+                        "app",
+                        "sam.application.0.command",
+                        "true",
+                        "sam.application.0." + key,
+                        "yes"));
+    }
+
+    @Test
+    void rejectsMisspeltKeysButNotOtherUnknownKeys() {
+        assertEquals(
+                Map.of("app", "its key singelton is unknown; correct it to singleton or remove it"),
+                readWith("singelton").rejected());
+        for (String key : List.of("usr", "USER", "qorum", "dir", "enviroment.HOME", "Environment.HOME")) {
+            assertEquals(List.of(), readWith(key).applications(), key);
+        }
+        for (String key : List.of("description", "owner", "notes.usr", "environment.usr")) {
+            assertEquals(Map.of(), readWith(key).rejected(), key);
+        }
+    }
 }

@@ -1,0 +1,43 @@
+package carousel.service.sam.internal.config;
+
+import carousel.text.value.Spelling;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Rejects keys of an application that resemble a known key. Ignoring such a key could run the application as root or on
+ * all nodes. Other unknown keys cause only a warning, when corosync.conf is read.
+ */
+final class MisspeltKeys {
+    /** Sorted like the list from which the parser of corosync.conf takes its suggestions. */
+    private static final Set<String> KEYS = new TreeSet<>(List.of(("name command class arguments class_path"
+                    + " java_options working_dir health interval start_timeout recovery quorum cmap warn_signal"
+                    + " stop_timeout restart_delay restart_max_delay restart_settling restart_limit final_statuses"
+                    + " spare user group singleton folder restart_pause restart_longest_pause")
+            .split(" ", -1)));
+
+    private static final Set<String> SECTIONS = Set.of("environment");
+
+    private MisspeltKeys() {}
+
+    /** Throws {@link IllegalArgumentException} for the first misspelt key or subsection. */
+    static void reject(Set<String> keys) {
+        for (String key : new TreeSet<>(keys)) {
+            int dot = key.indexOf('.');
+            if (dot < 0) {
+                reject("key", key, KEYS);
+            } else {
+                reject("section", key.substring(0, dot), SECTIONS);
+            }
+        }
+    }
+
+    private static void reject(String kind, String name, Set<String> known) {
+        String meant = known.contains(name) ? null : Spelling.nearest(name, known);
+        if (meant != null) {
+            throw new IllegalArgumentException(
+                    "its " + kind + " " + name + " is unknown; correct it to " + meant + " or remove it");
+        }
+    }
+}
