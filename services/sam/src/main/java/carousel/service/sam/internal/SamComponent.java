@@ -8,6 +8,8 @@ import carousel.api.cmap.Icmap;
 import carousel.api.cmap.StatisticsSource;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
@@ -54,10 +56,14 @@ import org.slf4j.LoggerFactory;
  * <p>The {@link Supervision} is created when it is first needed, because most nodes supervise nothing. That happens on
  * the supervisor's event loop, so it never blocks the node's event loop, and requests keep their order.
  */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Sam.class, immediate = true)
-public final class SamComponent implements Sam {
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {Sam.class, ProblemSource.class},
+        immediate = true)
+public final class SamComponent implements Sam, ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String SECTION = "sam.";
+    private static final String RELOAD_KEY = "config.reload_in_progress";
 
     /** The framework property that creates the supervision at the start if it is {@code false}. */
     private static final String LAZY = "carousel.sam.lazy";
@@ -296,7 +302,14 @@ public final class SamComponent implements Sam {
         onLoop(() -> ifStarted(started -> started.supervisor().mapChanged()));
         CmapTrack track = newMap.trackAll(
                 SECTION, EnumSet.allOf(CmapEvent.Kind.class), this::onLoop, event -> readConfiguration());
-        tracks.put(newMap, track);
+        // A reload that changes no key must still retry the applications that could not be started.
+        CmapTrack reloads = newMap.trackAll(
+                RELOAD_KEY, EnumSet.allOf(CmapEvent.Kind.class), this::onLoop, event -> readConfiguration());
+        tracks.put(newMap, () -> {
+            try (reloads) {
+                track.close();
+            }
+        });
     }
 
     void unbindMap(Icmap oldMap) {
@@ -371,6 +384,12 @@ public final class SamComponent implements Sam {
         } catch (Exception e) {
             LOG.debug("Cannot close a tracker, because its service has already stopped", e);
         }
+    }
+
+    @Override
+    public CompletableFuture<List<Problem>> problems() {
+        return loop.call(() -> CompletableFuture.completedFuture(
+                supervision == null ? List.<Problem>of() : supervisor().problems()));
     }
 
     // ---- methods of the Sam interface

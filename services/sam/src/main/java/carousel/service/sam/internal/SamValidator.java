@@ -2,18 +2,49 @@ package carousel.service.sam.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SectionValidator;
+import carousel.api.sam.Application;
 import carousel.service.sam.internal.config.ConfigurationSection;
+import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.host.HostRequirements;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
-/** Validates the section {@code sam} for {@code carousel check}. */
+/** Validates the section {@code sam} for {@code carousel check} and {@code carousel cluster apply}. */
 public final class SamValidator implements SectionValidator {
+    /** Returns the misspelt keys, which prevent the start of their applications. */
+    public List<String> errors(ClusterConfiguration configuration) {
+        return messages(ConfigurationSection.misspelt(configuration));
+    }
+
     @Override
     public List<String> validate(ClusterConfiguration configuration) {
-        return ConfigurationSection.read(configuration, (mainClass, classPath, options) -> List.of("java", mainClass))
-                .rejected()
-                .entrySet()
-                .stream()
+        Map<String, String> others = new TreeMap<>(read(configuration).rejected());
+        others.keySet().removeAll(ConfigurationSection.misspelt(configuration).keySet());
+        return messages(others);
+    }
+
+    /** Returns the applications with valid settings for which this host lacks something, such as a program or a user. */
+    public Map<String, String> rejectedByHost(ClusterConfiguration configuration) {
+        Map<String, String> reasons = new TreeMap<>();
+        for (Application application : read(configuration).applications()) {
+            String problem = HostRequirements.problem(application);
+            if (problem != null) {
+                reasons.put("application " + application.name(), problem);
+            }
+        }
+        return reasons;
+    }
+
+    private static List<String> messages(Map<String, String> reasons) {
+        return reasons.entrySet().stream()
                 .map(entry -> "sam: the application " + entry.getKey() + " is not started: " + entry.getValue())
                 .toList();
+    }
+
+    private static SamConfiguration read(ClusterConfiguration configuration) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        return ConfigurationSection.read(configuration, (mainClass, classPath, options) -> List.of(java, mainClass));
     }
 }

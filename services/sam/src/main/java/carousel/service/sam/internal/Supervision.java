@@ -1,6 +1,7 @@
 package carousel.service.sam.internal;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.node.NodeNames;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ConfigurationSection;
 import carousel.service.sam.internal.host.LocalHost;
@@ -57,6 +58,7 @@ final class Supervision {
     }
 
     void configure(ClusterConfiguration configuration) {
+        supervisor.nodesChanged(NodeNames.of(configuration));
         supervisor.configure(ConfigurationSection.read(configuration, host::javaCommand));
         singletons.configure(
                 PlacementSettings.of(configuration), ConfigurationSection.requestsSingleton(configuration));

@@ -2,12 +2,16 @@ package carousel.service.sam.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.loop.LoopTimer;
+import carousel.api.node.NodeNames;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;
 import carousel.service.sam.internal.application.ApplicationSnapshot;
+import carousel.service.sam.internal.application.DeferredApplication;
 import carousel.service.sam.internal.application.Instance;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.SupervisorContext;
@@ -37,14 +41,14 @@ import org.slf4j.LoggerFactory;
 final class Supervisor implements ChildAcceptor {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** The interval at which output files are checked for size. */
-    private static final long TRIM_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The interval at which output files and processes are checked. */
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final SingletonStatus UNPLACED = new SingletonStatus(0, 0, "The supervisor is starting.");
 
     private final SupervisorContext context;
     private final ApplicationKeys.JavaCommand java;
-    private final LoopTimer output;
+    private final LoopTimer pollTimer;
     private final SortedMap<String, SupervisedApplication> applications = new TreeMap<>();
 
     /** For each application that is stopping, its replacement, or empty if it is being removed. */
@@ -54,21 +58,30 @@ final class Supervisor implements ChildAcceptor {
     private final Set<String> configured = new HashSet<>();
 
     /** The error message for each rejected application in corosync.conf, by name. */
-    private SortedMap<String, String> rejected = new TreeMap<>();
+    private final SortedMap<String, String> rejected = new TreeMap<>();
+
+    /** The rejected applications whose settings are valid, but need something that this host lacks. */
+    private final Map<String, DeferredApplication> deferred = new HashMap<>();
+
+    /** The deferred applications that were stopped, and so must not start when the host is ready. */
+    private final Set<String> held = new HashSet<>();
 
     private Map<String, SingletonStatus> placement = Map.of();
+
+    private NodeNames nodeNames = NodeNames.NONE;
 
     Supervisor(SupervisorContext context, ApplicationKeys.JavaCommand java) {
         this.context = context;
         this.java = java;
-        this.output = context.loop().newTimer(this::trimOutput);
+        this.pollTimer = context.loop().newTimer(this::poll);
     }
 
-    private void trimOutput() {
-        applications.keySet().forEach(context.host()::trimOutput);
+    private void poll() {
         if (!applications.isEmpty()) {
-            output.start(TRIM_INTERVAL_NANOS);
+            pollTimer.start(POLL_INTERVAL_NANOS);
         }
+        applications.keySet().forEach(context.host()::trimOutput);
+        applications().forEach(SupervisedApplication::poll);
     }
 
     // ---- corosync.conf
@@ -80,6 +93,7 @@ final class Supervisor implements ChildAcceptor {
     void configure(SamConfiguration configuration) {
         SortedMap<String, String> rejections = new TreeMap<>(configuration.rejected());
         Set<String> present = new HashSet<>(rejections.keySet());
+        cancelRetries();
         for (Application application : configuration.applications()) {
             present.add(application.name());
             String problem = apply(application);
@@ -87,18 +101,46 @@ final class Supervisor implements ChildAcceptor {
                 rejections.put(application.name(), problem);
             }
         }
-        rejections.forEach((name, reason) -> {
-            if (!reason.equals(rejected.get(name))) {
-                LOG.error("The settings of application {} are rejected: {}.", name, reason);
-            }
-        });
-        rejected = rejections;
+        rejections.forEach(this::reject);
+        rejected.keySet().retainAll(rejections.keySet());
+        held.retainAll(rejections.keySet());
         for (String name : List.copyOf(configured)) {
             if (!present.contains(name)) {
                 LOG.info("Stopping application {}, which was removed from corosync.conf.", name);
                 configured.remove(name);
                 replace(name, Optional.empty());
             }
+        }
+    }
+
+    private void reject(String name, String reason) {
+        if (!reason.equals(rejected.put(name, reason))) {
+            LOG.error(
+                    "The settings of application {} are rejected: {}.{}",
+                    name,
+                    reason,
+                    deferred.containsKey(name) ? " The node checks this again after the restart delay." : "");
+        }
+    }
+
+    private void cancelRetries() {
+        deferred.values().forEach(DeferredApplication::cancel);
+        deferred.clear();
+    }
+
+    /** Applies the settings of a deferred application again. Does nothing for other names. */
+    private void retry(String name) {
+        DeferredApplication waiting = deferred.remove(name);
+        if (waiting == null) {
+            return;
+        }
+        waiting.cancel();
+        String problem = apply(waiting.settings());
+        if (problem == null) {
+            LOG.info("Application {} can now run on this node.", name);
+            rejected.remove(name);
+        } else {
+            reject(name, problem);
         }
     }
 
@@ -114,8 +156,15 @@ final class Supervisor implements ChildAcceptor {
         boolean isUnchanged = successor == null
                 ? running != null && running.settings().equals(application)
                 : successor.equals(wanted);
-        String problem = isUnchanged ? null : context.host().problem(application);
-        if (isUnchanged || problem != null) {
+        if (isUnchanged) {
+            if (running != null && successor == null) {
+                running.retryFailedStart();
+            }
+            return null;
+        }
+        String problem = context.host().problem(application);
+        if (problem != null) {
+            deferred.put(name, new DeferredApplication(application, problem, context, () -> retry(name)));
             return problem;
         }
         configured.add(name);
@@ -153,8 +202,10 @@ final class Supervisor implements ChildAcceptor {
     private void start(Application application, ApplicationSnapshot snapshot) {
         SupervisedApplication added = new SupervisedApplication(application, context, snapshot);
         applications.put(application.name(), added);
-        added.start();
-        output.start(TRIM_INTERVAL_NANOS);
+        if (!held.remove(application.name())) {
+            added.start();
+        }
+        pollTimer.start(POLL_INTERVAL_NANOS);
     }
 
     // ---- requests from clients and commands
@@ -199,16 +250,38 @@ final class Supervisor implements ChildAcceptor {
     }
 
     void start(String name) {
+        if (startDeferred(name)) {
+            return;
+        }
         SupervisedApplication application = find(name);
         check(application.settings());
         application.start();
     }
 
+    /** Checks the host for a deferred application. Returns whether that has started it with its new settings. */
+    private boolean startDeferred(String name) {
+        boolean wasDeferred = deferred.containsKey(name);
+        held.remove(name);
+        retry(name);
+        return wasDeferred && !rejected.containsKey(name);
+    }
+
+    /** Keeps a deferred application from starting. Returns whether there is nothing else to stop. */
+    private boolean hold(String name) {
+        if (deferred.containsKey(name)) {
+            held.add(name);
+        }
+        return held.contains(name) && !applications.containsKey(name);
+    }
+
     CompletableFuture<Void> stop(String name) {
-        return find(name).stop();
+        return hold(name) ? CompletableFuture.completedFuture(null) : find(name).stop();
     }
 
     CompletableFuture<Void> restart(String name) {
+        if (startDeferred(name)) {
+            return successors.containsKey(name) ? find(name).stop() : CompletableFuture.completedFuture(null);
+        }
         SupervisedApplication application = find(name);
         if (application.isStandby()) {
             SingletonStatus singleton = placement.getOrDefault(name, UNPLACED);
@@ -217,14 +290,14 @@ final class Supervisor implements ChildAcceptor {
                     "The singleton " + name + " does not run on this node. "
                             + (singleton.ownerNodeId() == 0
                                     ? singleton.waitReason()
-                                    : "Restart it on node " + Integer.toUnsignedString(singleton.ownerNodeId()) + "."));
+                                    : "Restart it on " + nodeNames.describe(singleton.ownerNodeId()) + "."));
         }
         check(application.settings()); // before the stop, so that a missing program does not cause an outage
         return application.restart();
     }
 
     CompletableFuture<Void> markFailed(String name) {
-        return find(name).markFailed();
+        return hold(name) ? CompletableFuture.completedFuture(null) : find(name).markFailed();
     }
 
     SupervisedApplication find(String name) {
@@ -243,8 +316,9 @@ final class Supervisor implements ChildAcceptor {
 
     List<ApplicationStatus> status() {
         SortedMap<String, ApplicationStatus> all = new TreeMap<>();
-        rejected.forEach(
-                (name, reason) -> all.put(name, new ApplicationStatus(name, State.FAILED, 0, 0, 0, 0, reason)));
+        rejected.forEach((name, reason) -> all.put(
+                name,
+                new ApplicationStatus(name, held.contains(name) ? State.STOPPED : State.FAILED, 0, 0, 0, 0, reason)));
         applications.forEach((name, application) -> {
             String reason = rejected.get(name);
             ApplicationStatus status = application.status(placement.getOrDefault(name, UNPLACED));
@@ -257,6 +331,25 @@ final class Supervisor implements ChildAcceptor {
                                             + reason));
         });
         return List.copyOf(all.values());
+    }
+
+    /** Returns the faults that the state of an application does not show. */
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        applications.forEach((name, application) -> {
+            String reason = rejected.get(name);
+            if (reason != null) {
+                problems.add(new Problem(
+                        Severity.WARNING,
+                        "application_settings_rejected",
+                        name,
+                        "Application " + name + " keeps its previous settings, because those in corosync.conf are"
+                                + " rejected: " + reason + ".",
+                        "Correct this, or the application will not start after the node's next restart."));
+            }
+            problems.addAll(application.problems());
+        });
+        return problems;
     }
 
     // ---- singletons
@@ -280,6 +373,10 @@ final class Supervisor implements ChildAcceptor {
 
     // ---- external events
 
+    void nodesChanged(NodeNames names) {
+        nodeNames = names;
+    }
+
     void quorumChanged(boolean isQuorate) {
         List.copyOf(applications.values()).forEach(application -> application.quorumChanged(isQuorate));
     }
@@ -301,6 +398,7 @@ final class Supervisor implements ChildAcceptor {
 
     /** Stops all applications. The future completes when all their processes have exited. */
     CompletableFuture<Void> stopAll(long timeoutMillis) {
+        cancelRetries();
         successors.replaceAll((name, next) -> Optional.empty());
         List<CompletableFuture<Void>> stops = new ArrayList<>();
         List.copyOf(applications.values()).forEach(application -> stops.add(application.stopWithin(timeoutMillis)));
@@ -309,6 +407,7 @@ final class Supervisor implements ChildAcceptor {
 
     /** Releases all applications for the next supervisor. */
     List<Handover> handOver() {
+        cancelRetries();
         List<Handover> handovers = new ArrayList<>();
         applications.forEach((name, application) -> {
             // The next supervisor checks an application against corosync.conf only if this flag is set. It is also set
@@ -326,7 +425,7 @@ final class Supervisor implements ChildAcceptor {
     void resume(List<Handover> handovers) {
         handovers.forEach(this::takeOver);
         context.host().killOrphans(applications.keySet());
-        output.start(TRIM_INTERVAL_NANOS);
+        pollTimer.start(POLL_INTERVAL_NANOS);
     }
 
     private void takeOver(Handover handover) {

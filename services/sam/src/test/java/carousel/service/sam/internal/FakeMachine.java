@@ -43,6 +43,7 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
 
     boolean isQuorate;
     boolean isHealthy;
+    boolean canCheck = true;
 
     /** The duration of a health check. */
     long probeMillis;
@@ -159,12 +160,20 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
 
     @Override
     public CompletableFuture<Boolean> check(Application application, long guardId) {
+        if (!canCheck) {
+            return CompletableFuture.failedFuture(new OutOfMemoryError("unable to create native thread"));
+        }
         if (probeMillis == 0) {
             return CompletableFuture.completedFuture(isHealthy);
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         loop.newTimer(() -> result.complete(isHealthy)).start(TimeUnit.MILLISECONDS.toNanos(probeMillis));
         return result;
+    }
+
+    @Override
+    public CompletableFuture<String> hostProblem(Application application) {
+        return CompletableFuture.completedFuture(problems.getOrDefault(application.name(), ""));
     }
 
     /** An instance's side of its connection. */

@@ -4,11 +4,15 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A process that exits when the test calls {@link #exit}. */
 final class FakeProcess extends Process {
+    final List<CompletableFuture<Process>> exitFutures = new ArrayList<>();
+
     private final long pid;
     private final Consumer<String> reader;
     private final CompletableFuture<Integer> status = new CompletableFuture<>();
@@ -38,7 +42,9 @@ final class FakeProcess extends Process {
 
     @Override
     public CompletableFuture<Process> onExit() {
-        return status.thenApply(ended -> this);
+        CompletableFuture<Process> exit = status.thenApply(ended -> this);
+        exitFutures.add(exit);
+        return exit;
     }
 
     @Override

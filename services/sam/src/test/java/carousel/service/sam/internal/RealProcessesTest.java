@@ -3,6 +3,7 @@ package carousel.service.sam.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.sam.Application;
@@ -14,6 +15,7 @@ import carousel.api.sam.RestartRules;
 import carousel.api.totem.Lease;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ApplicationKeys;
+import carousel.service.sam.internal.host.HostRequirements;
 import carousel.service.sam.internal.host.LocalHost;
 import carousel.service.sam.internal.host.LocalProbes;
 import carousel.service.sam.internal.io.ChildServer;
@@ -35,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -455,7 +458,30 @@ class RealProcessesTest {
     @Test
     void detectsArgumentsThatTheEncodingCannotRepresent() {
         Application application = Application.of("app", List.of("ls", "/srv/m\u00fcller"));
-        assertFalse(LocalHost.isEncodable(application, StandardCharsets.US_ASCII));
-        assertTrue(LocalHost.isEncodable(application, StandardCharsets.UTF_8));
+        assertFalse(HostRequirements.isEncodable(application, StandardCharsets.US_ASCII));
+        assertTrue(HostRequirements.isEncodable(application, StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void missingHealthProgramDoesNotCountAgainstTheApplication() throws Exception {
+        Path check = Files.createSymbolicLink(directory.resolve("check"), Path.of("/bin/true"));
+        Application application = Application.of("app", List.of("sleep", "1000"))
+                .withHealth(new Health.Command(List.of(check.toString())), 60_000);
+        assertTrue(
+                fixture.probes
+                        .check(application, 1)
+                        .handle((ok, e) -> e != null)
+                        .get(),
+                "the working directory does not exist yet");
+        Files.createDirectories(directory.resolve("sam/app"));
+        assertTrue(fixture.probes.check(application, 1).get());
+        Files.delete(check);
+        assertEquals(
+                "java.io.IOException: there is no program " + check,
+                assertThrows(ExecutionException.class, fixture.probes.check(application, 1)::get)
+                        .getMessage());
+        Files.createSymbolicLink(check, Path.of("/bin/false"));
+        assertFalse(fixture.probes.check(application, 1).get());
+        Files.delete(check);
     }
 }

@@ -3,17 +3,11 @@ package carousel.service.sam.internal.application;
 import carousel.service.sam.internal.host.Guard;
 import carousel.service.sam.internal.host.GuardLease;
 import carousel.service.sam.internal.singleton.Permit;
-import carousel.text.log.Futures;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Manages the guard process, which kills an application if the node dies. Use only on the supervisor's event loop. */
 final class GuardManager {
-    private static final Logger LOG = LoggerFactory.getLogger("SAM");
-
     /** How long the guard process lets an application run while its supervisor is being replaced. */
     private static final int HANDOVER_TIMEOUT_SECONDS = 30;
 
@@ -21,7 +15,7 @@ final class GuardManager {
     private final SupervisorContext context;
     private final Runnable lost;
     private @Nullable Guard guard;
-    private @Nullable CompletableFuture<Process> exitFuture;
+    private @Nullable ExitWatch exitWatch;
 
     /** Null unless this manager has started the guard for a singleton. */
     private @Nullable GuardLease lease;
@@ -76,16 +70,17 @@ final class GuardManager {
     private Guard watch(Process process) {
         Guard watched = new Guard(process);
         guard = watched;
-        exitFuture = process.onExit();
-        Futures.logFailure(
-                exitFuture.thenRun(() -> context.onLoop(() -> exited(watched))), LOG, "Watching the guard of " + name);
+        exitWatch = new ExitWatch(process, context, () -> {
+            detach();
+            lost.run();
+        });
         return watched;
     }
 
-    private void exited(Guard exited) {
-        if (exited.equals(guard)) {
-            detach();
-            lost.run();
+    /** Notices an exit of the guard that the JDK could not report. */
+    void poll() {
+        if (exitWatch != null) {
+            exitWatch.poll();
         }
     }
 
@@ -116,20 +111,15 @@ final class GuardManager {
         return present.process();
     }
 
-    /**
-     * Forgets the guard process and cancels its exit callback. Otherwise the callback would keep this bundle's classes
-     * in memory for as long as the process runs.
-     */
     private void detach() {
         guard = null;
         if (lease != null) {
             lease.close();
             lease = null;
         }
-        CompletableFuture<Process> exit = exitFuture;
-        exitFuture = null;
-        if (exit != null) {
-            exit.cancel(false);
+        if (exitWatch != null) {
+            exitWatch.close();
+            exitWatch = null;
         }
     }
 }

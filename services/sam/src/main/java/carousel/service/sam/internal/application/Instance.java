@@ -9,9 +9,11 @@ import carousel.api.sam.Recovery;
 import carousel.service.sam.internal.host.Guard;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,13 +64,14 @@ public final class Instance {
     private final LoopTimer deadline;
     private final LoopTimer nextProbe;
     private final long startedNanos;
-    private final CompletableFuture<Process> exit;
+    private final ExitWatch exit;
 
     private boolean isMonitored;
     private boolean wasReady;
     private boolean isStopping;
     private long killNanos;
     private long probedNanos;
+    private String checkProblem = "";
 
     /** Why the supervisor is terminating the instance as failed; empty if it is not. */
     private String fault = "";
@@ -85,10 +88,13 @@ public final class Instance {
         this.deadline = loop.newTimer(this::deadlineExpired);
         this.nextProbe = loop.newTimer(this::probe);
         this.startedNanos = loop.nanoTime();
-        this.exit = process.onExit();
         guard.guard(process);
-        Futures.logFailure(
-                exit.thenRun(() -> context.onLoop(() -> owner.exited(this))), LOG, "Watching " + settings.name());
+        this.exit = new ExitWatch(process, context, () -> owner.exited(this));
+    }
+
+    /** Notices an exit that the JDK has not reported. */
+    void poll() {
+        exit.poll();
     }
 
     /** Starts the health checks and the start timeout of a new process. */
@@ -97,11 +103,15 @@ public final class Instance {
             startMonitoring();
             return;
         }
-        if (settings.startTimeoutMillis() > 0) {
-            deadline.start(TimeUnit.MILLISECONDS.toNanos(settings.startTimeoutMillis()));
-        }
+        awaitStart();
         if (isProbed()) {
             probe();
+        }
+    }
+
+    private void awaitStart() {
+        if (settings.startTimeoutMillis() > 0) {
+            deadline.start(TimeUnit.MILLISECONDS.toNanos(settings.startTimeoutMillis()));
         }
     }
 
@@ -123,7 +133,7 @@ public final class Instance {
     /** Cancels all timers and callbacks, after the process has exited or before the supervisor is replaced. */
     void detach() {
         isStopping = true;
-        exit.cancel(false);
+        exit.close();
         deadline.cancel();
         nextProbe.cancel();
     }
@@ -241,12 +251,43 @@ public final class Instance {
                 context.probes().check(settings, guard.pid()),
                 LOG,
                 "Handling a health check",
-                (isHealthy, failure) -> context.onLoop(() -> probed(failure == null && isHealthy)));
+                (isHealthy, failure) -> context.onLoop(() -> probed(failure == null && isHealthy, failure)));
     }
 
-    private void probed(boolean isHealthy) {
+    /** Returns why the node could not run the latest health check, or an empty string if it could. */
+    String checkProblem() {
+        return checkProblem;
+    }
+
+    /** Extends the deadline, because a check that did not run shows nothing about the application. */
+    private void checkNotRun(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        boolean isNew = checkProblem.isEmpty();
+        checkProblem = Secrets.mask(Objects.toString(cause.getMessage(), cause.toString()), settings);
+        if (isNew) {
+            LOG.warn(
+                    "Cannot run the health check of {}: {}. The application keeps running unchecked.",
+                    settings.name(),
+                    checkProblem);
+        }
+        owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine
+        if (isMonitored) {
+            beat();
+        } else {
+            awaitStart();
+        }
+    }
+
+    private void probed(boolean isHealthy, @Nullable Throwable failure) {
         if (isStopping) {
             return;
+        }
+        if (failure != null) {
+            checkNotRun(failure);
+        } else if (!checkProblem.isEmpty()) {
+            checkProblem = "";
+            LOG.info("The health check of {} runs again.", settings.name());
         }
         if (isHealthy) {
             owner.statusPublisher().recordActivity();

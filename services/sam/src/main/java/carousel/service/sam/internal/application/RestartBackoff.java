@@ -22,6 +22,11 @@ final class RestartBackoff {
         count = ranMillis >= rules.settlingMillis() ? 1 : count + 1;
     }
 
+    /** Records an attempt that started no process. */
+    void addAttempt() {
+        count++;
+    }
+
     void clear() {
         count = 0;
     }

@@ -2,6 +2,8 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
@@ -60,6 +62,9 @@ public final class SupervisedApplication implements Instance.Owner {
 
     private boolean isCrashLooping;
 
+    /** Whether the latest attempt could not create a process, and no stop has been requested since. */
+    private boolean hasStartFailed;
+
     public SupervisedApplication(Application settings, SupervisorContext context, ApplicationSnapshot snapshot) {
         this.settings = settings;
         this.context = context;
@@ -95,7 +100,36 @@ public final class SupervisedApplication implements Instance.Owner {
                 settings.isSingleton() ? placement : null);
     }
 
+    /** Returns the faults that the state does not show. */
+    public List<Problem> problems() {
+        String checkProblem = instance == null ? "" : instance.checkProblem();
+        if (checkProblem.isEmpty()) {
+            return List.of();
+        }
+        return List.of(new Problem(
+                Severity.WARNING,
+                "application_unchecked",
+                settings.name(),
+                "The health check of application " + settings.name() + " cannot be run: " + checkProblem + ".",
+                "The node notices no failure other than an exit until you correct this."));
+    }
+
     // ---- requests and events
+
+    /** Checks the processes. Call it periodically. */
+    public void poll() {
+        guards.poll();
+        if (instance != null) {
+            instance.poll();
+        }
+    }
+
+    /** Tries again without a delay if the latest start has failed, for example because the program was missing. */
+    public void retryFailedStart() {
+        if (hasStartFailed) {
+            start();
+        }
+    }
 
     /** Starts the application unless it is running. If it is stopping, it restarts after its exit. */
     public void start() {
@@ -135,6 +169,7 @@ public final class SupervisedApplication implements Instance.Owner {
     private CompletableFuture<Void> terminate(State next, long timeoutMillis) {
         restartTimer.cancel();
         restartRequested = false;
+        hasStartFailed = false;
         Instance present = instance;
         if (present == null) {
             becomeIdle(next);
@@ -305,6 +340,7 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     private void launch() {
+        hasStartFailed = false;
         if (settings.isSingleton() && permit == null) {
             statusPublisher.setState(State.STANDBY);
             return;
@@ -329,7 +365,9 @@ public final class SupervisedApplication implements Instance.Owner {
             Instance next = new Instance(settings, context, process, lastNumber, guard, this);
             instance = next;
             next.started();
-        } catch (IOException e) {
+        } catch (IOException | OutOfMemoryError e) {
+            // The JDK starts a thread for a new process, and loses the process if that fails.
+            context.host().killLeftovers(settings.name(), 0);
             boolean isRevoked = permit != null && permit.isExpired();
             closePermit();
             if (isRevoked) {
@@ -338,6 +376,7 @@ public final class SupervisedApplication implements Instance.Owner {
             }
             String reason = "cannot be started: " + e.getMessage();
             LOG.warn("{} {}.", settings.name(), reason);
+            hasStartFailed = true;
             // An immediate retry would fail for the same reason.
             failed(reason, 0, false, RestartRules.DEFAULT.delayMillis());
         }

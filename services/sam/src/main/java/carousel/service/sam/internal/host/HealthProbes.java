@@ -3,12 +3,16 @@ package carousel.service.sam.internal.host;
 import carousel.api.sam.Application;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs health checks for applications that do not talk to the supervisor. */
+/** Runs checks that block, outside the supervisor's event loop. The futures complete on any thread. */
 public interface HealthProbes {
     /**
-     * Runs a health check. The future completes on any thread, with true if the application is healthy.
+     * Runs a health check. The result is true if the application is healthy. The future fails if the node could not run
+     * the check.
      *
      * @param guardId the pid of the application's {@link Guard}, which also terminates the process that runs the check
      */
     CompletableFuture<Boolean> check(Application application, long guardId);
+
+    /** Returns the result of {@link ProcessHost#problem}, or an empty string if there is no problem. */
+    CompletableFuture<String> hostProblem(Application application);
 }

@@ -3,13 +3,11 @@ package carousel.service.sam.internal.host;
 import carousel.api.process.ChildProcesses;
 import carousel.api.process.DaemonThreads;
 import carousel.api.sam.Application;
-import carousel.api.sam.Health;
 import carousel.service.sam.internal.singleton.Permit;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +50,6 @@ public final class LocalHost implements ProcessHost {
 
     /** The variables that select a program's encoding, in order of precedence. */
     private static final List<String> LOCALE_VARIABLES = List.of("LC_ALL", "LC_CTYPE", "LANG");
-
-    /** The encoding in which this JVM passes arguments and environment. The locale at its start decides it. */
-    private static final Charset PROCESS_ENCODING = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
 
     private final Path directory;
 
@@ -151,68 +147,20 @@ public final class LocalHost implements ProcessHost {
                 return String.valueOf(e.getMessage());
             }
         }
-        return commandProblem(application);
+        return HostRequirements.commandProblem(application, workingDirectory(application));
     }
 
-    private @Nullable String commandProblem(Application application) {
-        if (!isEncodable(application, PROCESS_ENCODING)) {
-            return "its settings contain characters that the node's encoding " + PROCESS_ENCODING + " cannot"
-                    + " represent; start the node with LC_ALL=C.UTF-8";
-        }
-        Path workingDirectory = application.workingDirectory();
-        if (workingDirectory != null && !Files.isDirectory(workingDirectory)) {
-            return "its working directory " + workingDirectory
-                    + (Files.exists(workingDirectory) ? " is a file" : " does not exist");
-        }
-        if (workingDirectory != null && !Files.isExecutable(workingDirectory)) {
-            return "its working directory " + workingDirectory + " is not accessible";
-        }
-        String problem = problem(application, application.command().get(0));
-        return problem == null && application.health() instanceof Health.Command command
-                ? problem(application, command.commandLine().get(0))
-                : problem;
-    }
-
-    /**
-     * Returns whether the application's command and environment can be represented in the encoding. If not, Java would
-     * silently replace characters with "?".
-     */
-    public static boolean isEncodable(Application application, Charset encoding) {
-        List<String> strings = new ArrayList<>(application.command());
-        strings.addAll(application.environment().keySet());
-        strings.addAll(application.environment().values());
-        if (application.health() instanceof Health.Command command) {
-            strings.addAll(command.commandLine());
-        }
-        return strings.stream().allMatch(encoding.newEncoder()::canEncode);
-    }
-
-    private @Nullable String problem(Application application, String program) {
-        if (program.contains("/")) {
-            Path file = workingDirectory(application).resolve(program);
-            if (!Files.isRegularFile(file)) {
-                return "there is no program " + file;
-            }
-            return Files.isExecutable(file) ? null : "the file " + file + " is not executable";
-        }
-        String path = application
-                .environment()
-                .getOrDefault(
-                        "PATH", application.user().isEmpty() ? System.getenv().getOrDefault("PATH", "") : Account.PATH);
-        for (String pathEntry : path.split(File.pathSeparator, -1)) {
-            Path file = workingDirectory(application).resolve(pathEntry).resolve(program);
-            if (Files.isRegularFile(file) && Files.isExecutable(file)) {
-                return null;
-            }
-        }
-        return "there is no program " + program + " in "
-                + (application.environment().containsKey("PATH") ? "the PATH of its environment" : path);
+    /** Returns why a program of the application cannot be run, or null. Thread-safe. */
+    @Nullable
+    String programProblem(Application application, String program) {
+        return HostRequirements.programProblem(application, workingDirectory(application), program);
     }
 
     @Override
     public Process start(Application application, int instance, long guardId, @Nullable Permit permit)
             throws IOException {
-        String problem = commandProblem(application); // the program may have been removed since the last check
+        // The program may have been removed since the last check.
+        String problem = HostRequirements.commandProblem(application, workingDirectory(application));
         if (problem != null) {
             throw new IOException(problem);
         }
@@ -306,10 +254,7 @@ public final class LocalHost implements ProcessHost {
     }
 
     private Account lookUpAccount(Application application) throws IOException {
-        Account account = Account.find(application.user(), application.group());
-        if (!isRoot && !account.isOfNode()) {
-            throw new IOException("it must run as another user or group, which requires a node that runs as root");
-        }
+        Account account = HostRequirements.account(application);
         accounts.put(List.of(application.user(), application.group()), account);
         return account;
     }
@@ -364,15 +309,21 @@ public final class LocalHost implements ProcessHost {
     @Override
     public void trimOutput(String name) {
         if (trimming.add(name)) {
-            trimmer.execute(() -> {
-                try {
-                    if (output(name).trim()) {
-                        outputOffsets.put(name, 0L);
-                    }
-                } finally {
-                    trimming.remove(name);
-                }
-            });
+            try {
+                trimmer.execute(() -> trim(name));
+            } catch (OutOfMemoryError | RejectedExecutionException e) {
+                trimming.remove(name); // no thread can be started; the next call tries again
+            }
+        }
+    }
+
+    private void trim(String name) {
+        try {
+            if (output(name).trim()) {
+                outputOffsets.put(name, 0L);
+            }
+        } finally {
+            trimming.remove(name);
         }
     }
 }

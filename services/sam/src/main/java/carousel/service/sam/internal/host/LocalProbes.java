@@ -7,7 +7,12 @@ import carousel.text.process.Program;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -20,6 +25,13 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
     private static final int MIN_SUCCESS_STATUS = 200;
     private static final int MIN_FAILURE_STATUS = 300;
 
+    /** The statuses with which {@code setsid} and {@code env} report that they could not run a program. */
+    private static final Set<Integer> EXEC_FAILURE_STATUSES = Set.of(126, 127);
+
+    /** The errors with which this host denies a socket. Java reports them only as text. */
+    private static final List<String> LOCAL_SHORTAGES =
+            List.of("Too many open files", "No buffer space available", "Cannot allocate memory");
+
     private final LocalHost host;
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("carousel-sam-probe"));
 
@@ -29,39 +41,65 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
 
     @Override
     public CompletableFuture<Boolean> check(Application application, long guardId) {
+        return call(() -> application.health() instanceof Health.Command command
+                ? succeeds(application, command.commandLine(), guardId)
+                : application.health() instanceof Health.Address address && responds(application, address));
+    }
+
+    @Override
+    public CompletableFuture<String> hostProblem(Application application) {
+        return call(() -> Objects.toString(host.problem(application), ""));
+    }
+
+    private <T> CompletableFuture<T> call(Callable<T> task) {
         try {
-            return CompletableFuture.supplyAsync(() -> isHealthy(application, guardId), threads);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedFuture(false); // the supervisor is stopping
+            return CompletableFuture.supplyAsync(() -> result(task), threads);
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            return CompletableFuture.failedFuture(e); // the supervisor is stopping, or no thread can be started
         }
     }
 
-    private boolean isHealthy(Application application, long guardId) {
-        int timeoutMillis = (int) application.intervalMillis();
+    private static <T> T result(Callable<T> task) {
         try {
-            return application.health() instanceof Health.Command command
-                    ? succeeds(host.command(application, command.commandLine(), guardId), timeoutMillis)
-                    : application.health() instanceof Health.Address address
-                            && respondsWithSuccess(address, timeoutMillis);
+            return task.call();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CompletionException(e);
+        } catch (Exception e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private boolean succeeds(Application application, List<String> command, long guardId)
+            throws IOException, InterruptedException {
+        Program.Result result = Program.of(host.command(application, command, guardId))
+                .discardOutput()
+                .run(Duration.ofMillis(application.intervalMillis()));
+        if (EXEC_FAILURE_STATUSES.contains(result.status())) {
+            String problem = host.programProblem(application, command.get(0));
+            if (problem != null) {
+                throw new IOException(problem);
+            }
+        }
+        return result.succeeded();
+    }
+
+    private static boolean responds(Application application, Health.Address address) throws IOException {
+        try {
+            return respondsWithSuccess(address, (int) application.intervalMillis());
         } catch (IOException e) {
-            // Log only the exception class, because the message may contain a URL with a password.
+            // Do not pass the message on, because it may contain a URL with a password.
+            for (String shortage : LOCAL_SHORTAGES) {
+                if (String.valueOf(e.getMessage()).contains(shortage)) {
+                    throw new IOException(shortage);
+                }
+            }
             LOG.debug(
                     "The health check of {} failed: {}",
                     application.name(),
                     e.getClass().getName());
             return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
-    }
-
-    private static boolean succeeds(ProcessBuilder command, int timeoutMillis)
-            throws IOException, InterruptedException {
-        return Program.of(command)
-                .discardOutput()
-                .run(Duration.ofMillis(timeoutMillis))
-                .succeeded();
     }
 
     private static boolean respondsWithSuccess(Health.Address address, int timeoutMillis) throws IOException {

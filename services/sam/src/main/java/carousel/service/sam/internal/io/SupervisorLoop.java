@@ -221,7 +221,7 @@ public final class SupervisorLoop implements EventLoop {
     private static void run(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
             LOG.error("A task of the supervisor failed; supervision continues", e);
         }
     }

@@ -1,0 +1,40 @@
+package carousel.service.sam.internal.application;
+
+import carousel.text.log.Futures;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a task on the supervisor's event loop when a process exits. Use only on that loop. */
+final class ExitWatch {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
+    private final Process process;
+    private final Runnable task;
+    private final CompletableFuture<Process> exit;
+    private boolean isOver;
+
+    ExitWatch(Process process, SupervisorContext context, Runnable task) {
+        this.process = process;
+        this.task = task;
+        exit = process.onExit();
+        Futures.logFailure(exit.thenRun(() -> context.onLoop(this::poll)), LOG, "Watching process " + process.pid());
+    }
+
+    /** Runs the task if it is due. The JDK reports an exit on a new thread, so a task limit can lose that report. */
+    void poll() {
+        if (!isOver && !process.isAlive()) {
+            isOver = true;
+            task.run();
+        }
+    }
+
+    /**
+     * Stops watching. The JDK keeps the future for as long as the process runs, so it is completed normally: the stack
+     * trace of a cancellation would keep this bundle's classes in memory.
+     */
+    void close() {
+        isOver = true;
+        exit.complete(process);
+    }
+}

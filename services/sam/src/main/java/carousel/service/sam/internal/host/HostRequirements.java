@@ -1,0 +1,120 @@
+package carousel.service.sam.internal.host;
+
+import carousel.api.sam.Application;
+import carousel.api.sam.Health;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that this host has what an application needs. The methods write nothing, are thread-safe and may block. They
+ * return a reason without a final period, or null.
+ */
+public final class HostRequirements {
+    /** The encoding in which this JVM passes arguments and environment. The locale at its start decides it. */
+    private static final Charset PROCESS_ENCODING = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
+
+    private HostRequirements() {}
+
+    /** Runs all checks without a supervisor. Skips relative paths in the default working directory, which it owns. */
+    public static @Nullable String problem(Application application) {
+        try {
+            if (!application.user().isEmpty()) {
+                account(application);
+            }
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
+        }
+        Path given = application.workingDirectory();
+        if (given == null && application.user().isEmpty() && hasRelativeProgram(application)) {
+            return null;
+        }
+        return commandProblem(application, given == null ? Path.of("/") : given);
+    }
+
+    private static boolean hasRelativeProgram(Application application) {
+        return programs(application).stream().anyMatch(program -> program.indexOf('/') > 0);
+    }
+
+    private static List<String> programs(Application application) {
+        List<String> programs =
+                new ArrayList<>(application.command().stream().limit(1).toList());
+        if (application.health() instanceof Health.Command command) {
+            programs.add(command.commandLine().get(0));
+        }
+        return programs;
+    }
+
+    /** Looks up the account of an application that has a user. */
+    static Account account(Application application) throws IOException {
+        Account account = Account.find(application.user(), application.group());
+        if (!Account.isNodeRoot() && !account.isOfNode()) {
+            throw new IOException("it must run as another user or group, which requires a node that runs as root");
+        }
+        return account;
+    }
+
+    /** Checks the programs and the working directory. {@code base} is the directory in which they run. */
+    static @Nullable String commandProblem(Application application, Path base) {
+        if (!isEncodable(application, PROCESS_ENCODING)) {
+            return "its settings contain characters that the node's encoding " + PROCESS_ENCODING + " cannot"
+                    + " represent; start the node with LC_ALL=C.UTF-8";
+        }
+        Path workingDirectory = application.workingDirectory();
+        if (workingDirectory != null && !Files.isDirectory(workingDirectory)) {
+            return "its working directory " + workingDirectory
+                    + (Files.exists(workingDirectory) ? " is a file" : " does not exist");
+        }
+        if (workingDirectory != null && !Files.isExecutable(workingDirectory)) {
+            return "its working directory " + workingDirectory + " is not accessible";
+        }
+        for (String program : programs(application)) {
+            String problem = programProblem(application, base, program);
+            if (problem != null) {
+                return problem;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns whether the application's command and environment can be represented in the encoding. If not, Java would
+     * silently replace characters with "?".
+     */
+    public static boolean isEncodable(Application application, Charset encoding) {
+        List<String> strings = new ArrayList<>(application.command());
+        strings.addAll(application.environment().keySet());
+        strings.addAll(application.environment().values());
+        if (application.health() instanceof Health.Command command) {
+            strings.addAll(command.commandLine());
+        }
+        return strings.stream().allMatch(encoding.newEncoder()::canEncode);
+    }
+
+    static @Nullable String programProblem(Application application, Path base, String program) {
+        if (program.contains("/")) {
+            Path file = base.resolve(program);
+            if (!Files.isRegularFile(file)) {
+                return "there is no program " + file;
+            }
+            return Files.isExecutable(file) ? null : "the file " + file + " is not executable";
+        }
+        String path = application
+                .environment()
+                .getOrDefault(
+                        "PATH", application.user().isEmpty() ? System.getenv().getOrDefault("PATH", "") : Account.PATH);
+        for (String pathEntry : path.split(File.pathSeparator, -1)) {
+            Path file = base.resolve(pathEntry).resolve(program);
+            if (Files.isRegularFile(file) && Files.isExecutable(file)) {
+                return null;
+            }
+        }
+        return "there is no program " + program + " in "
+                + (application.environment().containsKey("PATH") ? "the PATH of its environment" : path);
+    }
+}
