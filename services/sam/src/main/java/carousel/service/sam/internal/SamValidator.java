@@ -1,5 +1,6 @@
 package carousel.service.sam.internal;
 
+import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SectionValidator;
 import carousel.api.sam.Application;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 /** Validates the section {@code sam} for {@code carousel check} and {@code carousel cluster apply}. */
 public final class SamValidator implements SectionValidator {
     /** Returns the misspelt keys, which prevent the start of their applications. */
+    @Override
     public List<String> errors(ClusterConfiguration configuration) {
         return messages(ConfigurationSection.misspelt(configuration));
     }
@@ -26,6 +28,7 @@ public final class SamValidator implements SectionValidator {
     }
 
     /** Returns the applications with valid settings for which this host lacks something, such as a program or a user. */
+    @Override
     public Map<String, String> rejectedByHost(ClusterConfiguration configuration) {
         Map<String, String> reasons = new TreeMap<>();
         for (Application application : read(configuration).applications()) {
@@ -35,6 +38,11 @@ public final class SamValidator implements SectionValidator {
             }
         }
         return reasons;
+    }
+
+    @Override
+    public List<ChangeEffect> effects(ClusterConfiguration running, ClusterConfiguration next) {
+        return SamEffects.of(running, next);
     }
 
     private static List<String> messages(Map<String, String> reasons) {

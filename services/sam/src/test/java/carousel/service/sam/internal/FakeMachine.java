@@ -44,6 +44,7 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     boolean isQuorate;
     boolean isHealthy;
     boolean canCheck = true;
+    boolean lacksThreads;
 
     /** The duration of a health check. */
     long probeMillis;
@@ -174,6 +175,11 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     @Override
     public CompletableFuture<String> hostProblem(Application application) {
         return CompletableFuture.completedFuture(problems.getOrDefault(application.name(), ""));
+    }
+
+    @Override
+    public boolean isWaitingForThread() {
+        return lacksThreads;
     }
 
     /** An instance's side of its connection. */

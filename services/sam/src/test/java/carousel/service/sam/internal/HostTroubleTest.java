@@ -130,4 +130,15 @@ class HostTroubleTest {
             assertFalse(exit.isCompletedExceptionally());
         }
     }
+
+    @Test
+    void checkThatWaitsForAThreadDoesNotCountEither() {
+        machine.isHealthy = true;
+        configure(FIRST.withHealth(new Health.Command(List.of("check")), 1000));
+        machine.probeMillis = 100_000;
+        machine.lacksThreads = true;
+        machine.loop.advanceMillis(50_000);
+        assertEquals(List.of(), machine.signals);
+        assertEquals(List.of("application_unchecked"), problemKinds());
+    }
 }

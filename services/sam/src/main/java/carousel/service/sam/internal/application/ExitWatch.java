@@ -18,10 +18,12 @@ final class ExitWatch {
         this.process = process;
         this.task = task;
         exit = process.onExit();
-        Futures.logFailure(exit.thenRun(() -> context.onLoop(this::poll)), LOG, "Watching process " + process.pid());
+        // The future fails if the JDK cannot start a thread for it.
+        Futures.whenDone(
+                exit, LOG, "Watching process " + process.pid(), (exited, failure) -> context.onLoop(this::poll));
     }
 
-    /** Runs the task if it is due. The JDK reports an exit on a new thread, so a task limit can lose that report. */
+    /** Runs the task if it is due. Call it periodically, because a task limit can also lose the JDK's report. */
     void poll() {
         if (!isOver && !process.isAlive()) {
             isOver = true;

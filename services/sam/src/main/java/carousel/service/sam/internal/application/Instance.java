@@ -71,6 +71,7 @@ public final class Instance {
     private boolean isStopping;
     private long killNanos;
     private long probedNanos;
+    private boolean isProbing;
     private String checkProblem = "";
 
     /** Why the supervisor is terminating the instance as failed; empty if it is not. */
@@ -247,6 +248,7 @@ public final class Instance {
 
     private void probe() {
         probedNanos = loop.nanoTime();
+        isProbing = true;
         Futures.whenDone(
                 context.probes().check(settings, guard.pid()),
                 LOG,
@@ -260,11 +262,9 @@ public final class Instance {
     }
 
     /** Extends the deadline, because a check that did not run shows nothing about the application. */
-    private void checkNotRun(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    private void checkNotRun(String reason) {
         boolean isNew = checkProblem.isEmpty();
-        checkProblem = Secrets.mask(Objects.toString(cause.getMessage(), cause.toString()), settings);
+        checkProblem = Secrets.mask(reason, settings);
         if (isNew) {
             LOG.warn(
                     "Cannot run the health check of {}: {}. The application keeps running unchecked.",
@@ -283,8 +283,11 @@ public final class Instance {
         if (isStopping) {
             return;
         }
+        isProbing = false;
         if (failure != null) {
-            checkNotRun(failure);
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            checkNotRun(Objects.toString(cause.getMessage(), cause.toString()));
         } else if (!checkProblem.isEmpty()) {
             checkProblem = "";
             LOG.info("The health check of {} runs again.", settings.name());
@@ -323,6 +326,8 @@ public final class Instance {
     private void deadlineExpired() {
         if (isStopping) {
             kill();
+        } else if (isProbing && context.probes().isWaitingForThread()) {
+            checkNotRun("the node cannot start a thread");
         } else {
             fail(
                     wasReady

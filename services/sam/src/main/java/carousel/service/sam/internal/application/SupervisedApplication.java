@@ -365,9 +365,7 @@ public final class SupervisedApplication implements Instance.Owner {
             Instance next = new Instance(settings, context, process, lastNumber, guard, this);
             instance = next;
             next.started();
-        } catch (IOException | OutOfMemoryError e) {
-            // The JDK starts a thread for a new process, and loses the process if that fails.
-            context.host().killLeftovers(settings.name(), 0);
+        } catch (IOException e) {
             boolean isRevoked = permit != null && permit.isExpired();
             closePermit();
             if (isRevoked) {

@@ -4,6 +4,7 @@ import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
+import carousel.text.process.CommandArguments;
 import carousel.text.value.ValueReader;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -15,4 +15,7 @@ public interface HealthProbes {
 
     /** Returns the result of {@link ProcessHost#problem}, or an empty string if there is no problem. */
     CompletableFuture<String> hostProblem(Application application);
+
+    /** Returns whether a check has not begun yet, because no thread could be started for it. */
+    boolean isWaitingForThread();
 }

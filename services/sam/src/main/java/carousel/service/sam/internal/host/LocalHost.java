@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.process.ChildProcesses;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.singleton.Permit;
 import java.io.File;
@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +22,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
@@ -73,8 +70,7 @@ public final class LocalHost implements ProcessHost {
     private final Set<String> trimming = ConcurrentHashMap.newKeySet();
 
     /** Trims output files on its own thread, so that a stalled disk cannot delay heartbeats. It exits when idle. */
-    private final Executor trimmer = new ThreadPoolExecutor(
-            0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("carousel-sam-output"));
+    private final Executor trimmer = ThreadPools.upTo(1, "carousel-sam-output", Duration.ofSeconds(10));
 
     /** Creates the directory, accessible only to the node's user, and unpacks the guard and the client library. */
     public LocalHost(Path directory, Path runtimeDirectory) throws IOException {
@@ -189,7 +185,7 @@ public final class LocalHost implements ProcessHost {
             }
             builder.environment().put(TOKEN_VARIABLE, Long.toString(permit.token()));
         }
-        return builder.start();
+        return ChildProcesses.start(builder);
     }
 
     @Override
@@ -284,7 +280,7 @@ public final class LocalHost implements ProcessHost {
                 .keySet()
                 // Remove the values that the node has inherited if it is itself a supervised application.
                 .removeAll(Set.of(DIRECTORY_VARIABLE, GUARD_VARIABLE));
-        return builder.start();
+        return ChildProcesses.start(builder);
     }
 
     @Override
@@ -309,11 +305,7 @@ public final class LocalHost implements ProcessHost {
     @Override
     public void trimOutput(String name) {
         if (trimming.add(name)) {
-            try {
-                trimmer.execute(() -> trim(name));
-            } catch (OutOfMemoryError | RejectedExecutionException e) {
-                trimming.remove(name); // no thread can be started; the next call tries again
-            }
+            trimmer.execute(() -> trim(name));
         }
     }
 

@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.host;
 
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.text.process.Program;
@@ -9,13 +9,12 @@ import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,15 +24,15 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
     private static final int MIN_SUCCESS_STATUS = 200;
     private static final int MIN_FAILURE_STATUS = 300;
 
-    /** The statuses with which {@code setsid} and {@code env} report that they could not run a program. */
-    private static final Set<Integer> EXEC_FAILURE_STATUSES = Set.of(126, 127);
-
     /** The errors with which this host denies a socket. Java reports them only as text. */
     private static final List<String> LOCAL_SHORTAGES =
             List.of("Too many open files", "No buffer space available", "Cannot allocate memory");
 
     private final LocalHost host;
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("carousel-sam-probe"));
+    private final ExecutorService threads = ThreadPools.cached("carousel-sam-probe");
+
+    /** The number of tasks that have no thread yet. */
+    private final AtomicInteger waiting = new AtomicInteger();
 
     public LocalProbes(LocalHost host) {
         this.host = host;
@@ -51,15 +50,22 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
         return call(() -> Objects.toString(host.problem(application), ""));
     }
 
+    @Override
+    public boolean isWaitingForThread() {
+        return waiting.get() > 0;
+    }
+
     private <T> CompletableFuture<T> call(Callable<T> task) {
+        waiting.incrementAndGet();
         try {
             return CompletableFuture.supplyAsync(() -> result(task), threads);
-        } catch (RejectedExecutionException | OutOfMemoryError e) {
-            return CompletableFuture.failedFuture(e); // the supervisor is stopping, or no thread can be started
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e); // the supervisor is stopping
         }
     }
 
-    private static <T> T result(Callable<T> task) {
+    private <T> T result(Callable<T> task) {
+        waiting.decrementAndGet();
         try {
             return task.call();
         } catch (InterruptedException e) {
@@ -72,16 +78,14 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
 
     private boolean succeeds(Application application, List<String> command, long guardId)
             throws IOException, InterruptedException {
-        Program.Result result = Program.of(host.command(application, command, guardId))
+        Program.Verdict verdict = Program.of(host.command(application, command, guardId))
                 .discardOutput()
-                .run(Duration.ofMillis(application.intervalMillis()));
-        if (EXEC_FAILURE_STATUSES.contains(result.status())) {
+                .check(Duration.ofMillis(application.intervalMillis()));
+        if (verdict.outcome() == Program.Outcome.NOT_RUN) {
             String problem = host.programProblem(application, command.get(0));
-            if (problem != null) {
-                throw new IOException(problem);
-            }
+            throw new IOException(problem == null ? "it " + verdict.reason() : problem);
         }
-        return result.succeeded();
+        return verdict.outcome() == Program.Outcome.PASSED;
     }
 
     private static boolean responds(Application application, Health.Address address) throws IOException {
