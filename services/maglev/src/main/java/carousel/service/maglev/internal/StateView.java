@@ -85,7 +85,7 @@ final class StateView {
                 Backend backend = pool.backends().get(i);
                 String failure = readiness
                         .finding(pool, backend)
-                        .filter(finding -> !finding.isAlive())
+                        .filter(finding -> !finding.isAlive() || !finding.isRun())
                         .map(finding -> ": " + finding.detail())
                         .orElse("");
                 backends.row(
@@ -123,7 +123,7 @@ final class StateView {
     private String ownCheck(Pool pool, Backend backend) {
         return readiness
                 .finding(pool, backend)
-                .map(finding -> finding.isAlive() ? "alive" : "dead")
+                .map(finding -> !finding.isRun() ? "unknown" : finding.isAlive() ? "alive" : "dead")
                 .orElse(readiness.isChecked(pool) ? "pending" : "none");
     }
 
@@ -147,6 +147,10 @@ final class StateView {
 
     private String stateOf(Pool pool, Backend backend) {
         Integer step = report.steps().get(pool.name() + "/" + backend.name());
+        if (backend.state() == Backend.State.DRAINING
+                && condition.standbyBackends().contains(backend.address().getHostAddress())) {
+            return "draining (standby)";
+        }
         return text(backend.state()) + (step == null ? "" : ", " + step + "0 %");
     }
 

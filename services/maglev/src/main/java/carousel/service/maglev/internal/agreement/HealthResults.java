@@ -5,7 +5,7 @@ import java.util.Set;
 /**
  * One node's health check results.
  *
- * @param dead the names of the probes that are dead
+ * @param dead the names of the probes that are dead, and the remarks that {@link VoteWeight} defines
  * @param isComplete whether the node has checked every backend since it started; if not, probes missing from {@code
  *     dead} are unknown rather than alive
  */

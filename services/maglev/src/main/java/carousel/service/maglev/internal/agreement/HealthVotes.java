@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.agreement;
 
+import java.util.List;
 import carousel.api.cpg.GroupMember;
 import java.util.Collection;
 import java.util.HashMap;
@@ -49,5 +50,59 @@ final class HealthVotes {
             }
         });
         return dead;
+    }
+
+    /**
+     * Returns the vote that a node sends for its own results. Where another node's result has more {@link VoteWeight},
+     * the vote repeats the majority of the results with the most weight. {@link #dead} then needs no weights, so nodes
+     * of earlier releases count the same and keep equal tables.
+     *
+     * @param probes the names of all probes of backends
+     */
+    HealthResults voteFor(HealthResults own, Collection<String> probes) {
+        List<HealthResults> credible =
+                results.values().stream().filter(vote -> !isCutOff(vote, probes)).toList();
+        Set<String> dead = new HashSet<>(own.dead());
+        for (String probe : probes) {
+            VoteWeight most = credible.stream()
+                    .map(vote -> VoteWeight.of(vote, probe))
+                    .reduce(VoteWeight.NONE, (one, other) -> one.compareTo(other) > 0 ? one : other);
+            if (most.compareTo(VoteWeight.of(own, probe)) <= 0) {
+                continue;
+            }
+            int deadMinusAlive = credible.stream()
+                    .filter(vote -> VoteWeight.of(vote, probe) == most)
+                    .mapToInt(vote -> vote.dead().contains(probe) ? 1 : -1)
+                    .sum();
+            if (deadMinusAlive <= 0) {
+                dead.remove(probe);
+            } else if (own.isComplete()) { // Until then, a vote for "dead" would look like a result of this node.
+                dead.add(probe);
+            }
+        }
+        return new HealthResults(dead, own.isComplete());
+    }
+
+    /** Returns whether a node reaches no backend over the network, although another node reaches one of those. */
+    private boolean isCutOff(HealthResults vote, Collection<String> probes) {
+        return probes.stream().noneMatch(probe -> reaches(vote, probe))
+                && probes.stream()
+                        .filter(probe -> VoteWeight.of(vote, probe) == VoteWeight.FULL)
+                        .anyMatch(probe -> results.values().stream().anyMatch(other -> reaches(other, probe)));
+    }
+
+    private static boolean reaches(HealthResults vote, String probe) {
+        return VoteWeight.of(vote, probe) == VoteWeight.FULL && !vote.dead().contains(probe);
+    }
+
+    /** Returns the addresses of the backends on each node that has completed its first checks, by node id. */
+    Map<Integer, Set<String>> localBackends() {
+        Map<Integer, Set<String>> backends = new HashMap<>();
+        results.forEach((member, vote) -> {
+            if (vote.isComplete()) {
+                backends.put(member.nodeId(), VoteWeight.localBackends(vote));
+            }
+        });
+        return backends;
     }
 }

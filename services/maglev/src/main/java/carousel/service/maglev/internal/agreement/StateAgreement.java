@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.agreement;
 
+import carousel.service.maglev.internal.config.ConfiguredProbes;
 import carousel.api.cpg.GroupMember;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Change;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Health;
@@ -85,6 +86,9 @@ public final class StateAgreement {
 
     private HealthResults localResults = HealthResults.NONE;
 
+    /** The last vote that this node has cast; see {@link HealthVotes#voteFor}. */
+    private HealthResults localVote = HealthResults.NONE;
+
     /** The states received so far during a state exchange; otherwise null. */
     private @Nullable Map<GroupMember, State> states;
 
@@ -144,9 +148,24 @@ public final class StateAgreement {
     /** Sends this node's health check results to the group. */
     public void report(HealthResults results) {
         localResults = results;
-        if (!members.isEmpty()) {
-            group.accept(BalancerMessages.encode(new Health(results)));
+        castVote();
+    }
+
+    private void castVote() {
+        HealthResults vote = VoteWeight.hasRemarks(localResults)
+                ? votes.voteFor(localResults, ConfiguredProbes.namesOfBackends(configuration))
+                : localResults;
+        if (!vote.equals(localVote)) {
+            localVote = vote;
+            if (!members.isEmpty()) {
+                group.accept(BalancerMessages.encode(new Health(vote)));
+            }
         }
+    }
+
+    /** Returns the addresses of the backends that each balancer has reported on its own host, by node id. */
+    public Map<Integer, Set<String>> localBackends() {
+        return votes.localBackends();
     }
 
     /** Proposes the next slow start steps. */
@@ -192,7 +211,7 @@ public final class StateAgreement {
 
     private void sendState() {
         group.accept(BalancerMessages.encode(new State(
-                view(), agreed.epoch(), agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), localResults)));
+                view(), agreed.epoch(), agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), localVote)));
     }
 
     /** Returns a state message for observing clients, without the configuration, backends and health results. */
@@ -274,6 +293,7 @@ public final class StateAgreement {
         }
         publish(new AgreedState(
                 epoch + EPOCHS_PER_VIEW, newest.version(), newest.keys(), newest.steps(), votes.dead(), votes.nodes()));
+        castVote();
     }
 
     private void apply(GroupMember sender, Message message) {
@@ -342,6 +362,7 @@ public final class StateAgreement {
                     SlowStart.next(agreed.steps(), configuration, agreed.dead(), configuration, dead);
             publish(agreed.withMembers(dead, nodes).withStepsInSameEpoch(steps));
         }
+        castVote();
     }
 
     private void publish(AgreedState next) {

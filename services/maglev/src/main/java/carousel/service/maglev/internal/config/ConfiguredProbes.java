@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.config;
 
+import java.util.HashSet;
+import java.util.Set;
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
@@ -18,8 +20,6 @@ import java.util.stream.Stream;
 
 /** Derives the probes that a node runs from the configuration. */
 public final class ConfiguredProbes {
-    private static final String FLOATING_PREFIX = "floating/";
-
     private ConfiguredProbes() {}
 
     public static Collection<Probe> of(MaglevSettings configuration, int nodeId) {
@@ -43,13 +43,20 @@ public final class ConfiguredProbes {
         return probes.values();
     }
 
-    static Probe ofFloating(String floating, Check check, InetAddress address) {
-        return new Probe(FLOATING_PREFIX + floating + "/" + Probe.name(check, address), check, address, List.of());
+    /** Returns the names of the probes that the nodes vote on. */
+    public static Set<String> namesOfBackends(MaglevSettings configuration) {
+        Set<String> names = new HashSet<>();
+        for (PoolSettings pool : configuration.pools().values()) {
+            Check check = pool.check();
+            if (check != null) {
+                pool.backends().forEach(backend -> names.add(Probe.name(check, backend.address())));
+            }
+        }
+        return names;
     }
 
-    /** Returns whether the probe checks a backend. The result of any other probe concerns only this node. */
-    public static boolean isVotedOn(Probe probe) {
-        return !probe.name().startsWith(FLOATING_PREFIX);
+    static Probe ofFloating(String floating, Check check, InetAddress address) {
+        return new Probe(Probe.FLOATING_PREFIX + floating + "/" + Probe.name(check, address), check, address, List.of());
     }
 
     /**

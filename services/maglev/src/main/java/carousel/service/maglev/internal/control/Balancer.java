@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.control;
 
+import carousel.api.config.NodeConfiguration;
+import java.util.Set;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
@@ -83,6 +85,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private final Supplier<String> ownHashKey;
     private final Installer installer;
     private final HealthMonitor health;
+    private final BackendHosts hosts = new BackendHosts();
     private final Elector elector;
     private final SlowStartTimers slowStartTimers;
     private final StartupGate startupGate;
@@ -177,6 +180,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         }
         if (!BalancerMessages.isCandidacy(message)) {
             agreement.delivered(sender, message);
+            updatePlacement();
         } else if (BalancerMessages.decode(message).orElse(null) instanceof OwnerCandidacy candidacy) {
             elector.delivered(sender, candidacy);
         }
@@ -363,7 +367,21 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             installer.retry();
         }
         installer.requestReconcile();
+        health.refreshWeights(installer.forwardsNothing());
         installer.readCounters(counters -> loop.tryExecute(() -> health.checkUnreachableBackends(counters)));
+    }
+
+    /** Drains the backends on the hosts of these nodes. */
+    void setStandby(Set<Integer> nodeIds, List<NodeConfiguration> nodelist) {
+        hosts.setStandby(nodeIds, nodelist);
+        updatePlacement();
+    }
+
+    private void updatePlacement() {
+        if (agreement != null) {
+            hosts.setReported(agreement.localBackends());
+        }
+        installer.setPlacement(hosts.placement(nodeId));
     }
 
     /** Returns the agreed state, or null before the first key is set. */

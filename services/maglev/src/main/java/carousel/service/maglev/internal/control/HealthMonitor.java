@@ -1,5 +1,8 @@
 package carousel.service.maglev.internal.control;
 
+import carousel.service.maglev.internal.agreement.VoteWeight;
+import java.util.stream.Collectors;
+import java.net.InetAddress;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.agreement.HealthResults;
@@ -52,6 +55,9 @@ final class HealthMonitor {
     private HealthResults reported = HealthResults.NONE;
     private Map<String, HealthFinding> findings = Map.of();
     private Map<String, Long> signals = Map.of();
+    private Set<InetAddress> backends = Set.of();
+    private Set<InetAddress> localBackends = Set.of();
+    private boolean isBlocked;
 
     /**
      * Creates a monitor without probes.
@@ -82,6 +88,10 @@ final class HealthMonitor {
         /** The detail of the last result that agreed with {@link #isDead}. */
         String detail = "";
 
+        /** Why the node could not run the last check, or null if it could. */
+        @Nullable
+        String notRunReason;
+
         ProbeStatistics statistics = ProbeStatistics.NONE;
 
         /** The number of consecutive check results that contradict the current health state (alive or dead). */
@@ -99,12 +109,25 @@ final class HealthMonitor {
             if (before != null) {
                 isDead = before.isDead;
                 detail = before.detail;
+                notRunReason = before.notRunReason;
                 statistics = before.statistics;
             }
         }
 
         boolean isKnown() {
+            return hasVerdict() || notRunReason != null;
+        }
+
+        private boolean hasVerdict() {
             return !statistics.equals(ProbeStatistics.NONE);
+        }
+
+        HealthFinding finding() {
+            if (notRunReason == null) {
+                return new HealthFinding(!isDead, detail);
+            }
+            boolean staysDead = isDead && !probe.isVotedOn();
+            return new HealthFinding(!staysDead, staysDead ? detail : notRunReason, false);
         }
 
         void check() {
@@ -116,17 +139,26 @@ final class HealthMonitor {
             }
         }
 
-        /**
-         * Records a health check result. A probe's first result sets its health immediately. Later changes need as many
-         * consecutive results as the rise or fall threshold specifies.
-         */
+        /** Records a result. A check that the node could not run changes neither the verdict nor the counts. */
         private void recordResult(CheckResult result) {
             isPending = false;
             if (!equals(watches.get(probe.name()))) {
                 return; // the probe was removed or replaced
             }
+            notRunReason = result.outcome() == CheckResult.Outcome.UNAVAILABLE ? result.detail() : null;
+            if (notRunReason == null) {
+                count(result);
+            }
+            scheduleReport();
+        }
+
+        /**
+         * Updates the verdict. A probe's first result sets it immediately. Later changes need as many consecutive
+         * results as the rise or fall threshold specifies.
+         */
+        private void count(CheckResult result) {
             boolean isAlive = result.isAlive();
-            boolean isFirst = !isKnown();
+            boolean isFirst = !hasVerdict();
             statistics = statistics.withResult(isAlive, TimeUnit.NANOSECONDS.toMicros(loop.nanoTime() - startedNanos));
             contraryResults = isAlive == isDead ? contraryResults + 1 : 0;
             Check check = probe.check();
@@ -143,9 +175,30 @@ final class HealthMonitor {
             if (isAlive != isDead) {
                 detail = result.detail();
             }
-            if (!reportTimer.isRunning()) {
-                reportTimer.start(BATCH_DELAY_NANOS);
-            }
+        }
+    }
+
+    private void scheduleReport() {
+        if (!reportTimer.isRunning()) {
+            reportTimer.start(BATCH_DELAY_NANOS);
+        }
+    }
+
+    /** Updates what lowers the weight of this node's votes: its own addresses, and whether it can forward at all. */
+    void refreshWeights(boolean isBlockedNow) {
+        if (isBlocked != isBlockedNow) {
+            isBlocked = isBlockedNow;
+            scheduleReport();
+        }
+        if (!backends.isEmpty() || !localBackends.isEmpty()) {
+            prober.findLocal(backends, this::setLocalBackends);
+        }
+    }
+
+    private void setLocalBackends(Set<InetAddress> local) {
+        if (monitored != null && !local.equals(localBackends)) {
+            localBackends = local;
+            scheduleReport();
         }
     }
 
@@ -155,6 +208,11 @@ final class HealthMonitor {
             return;
         }
         monitored = configuration;
+        backends = configuration.pools().values().stream()
+                .flatMap(pool -> pool.backends().stream())
+                .map(BackendSettings::address)
+                .collect(Collectors.toUnmodifiableSet());
+        refreshWeights(isBlocked);
         Map<String, ProbeState> before = watches;
         Map<String, ProbeState> next = new HashMap<>();
         for (Probe probe : ConfiguredProbes.of(configuration, nodeId)) {
@@ -209,14 +267,21 @@ final class HealthMonitor {
         for (Map.Entry<String, ProbeState> entry : watches.entrySet()) {
             ProbeState watch = entry.getValue();
             if (watch.isKnown()) {
-                known.put(entry.getKey(), new HealthFinding(!watch.isDead, watch.detail));
+                known.put(entry.getKey(), watch.finding());
             }
-            if (ConfiguredProbes.isVotedOn(watch.probe)) {
+            if (watch.probe.isVotedOn()) {
                 isComplete &= watch.isKnown();
                 if (watch.isDead) {
                     dead.add(entry.getKey());
                 }
+                if (watch.notRunReason != null) {
+                    dead.add(VoteWeight.notRun(entry.getKey()));
+                }
             }
+        }
+        localBackends.forEach(backend -> dead.add(VoteWeight.local(backend)));
+        if (isBlocked) {
+            dead.add(VoteWeight.BLOCKED);
         }
         HealthResults votes = new HealthResults(dead, isComplete || reported.isComplete());
         if (!votes.equals(reported)) {
@@ -242,6 +307,7 @@ final class HealthMonitor {
     }
 
     void stop() {
+        monitored = null;
         reportTimer.cancel();
         watches.values().forEach(watch -> watch.timer.cancel());
         watches = new HashMap<>();

@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.control;
 
+import carousel.api.config.NodeConfiguration;
 import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ReloadPlan;
@@ -63,6 +64,9 @@ public final class MaglevService extends AbstractClusterService implements Local
     /** The keys of this node's corosync.conf, which are the only source of programs to run. */
     private volatile Map<String, String> fileKeys = Map.of();
 
+    private volatile List<NodeConfiguration> nodelist = List.of();
+    private volatile Set<Integer> standbyNodeIds = Set.of();
+
     // The following fields are confined to the event loop.
 
     private @Nullable Balancer balancer;
@@ -102,6 +106,21 @@ public final class MaglevService extends AbstractClusterService implements Local
 
     public void unbindSam(Sam sam) {
         requirements.unbind(sam);
+    }
+
+    /** Drains the backends on these nodes. It may be called on any thread. */
+    public void setStandbyNodes(Set<Integer> nodeIds) {
+        standbyNodeIds = nodeIds;
+        ServiceContext node = context;
+        if (node != null) {
+            node.loop().tryExecute(this::drainStandbyNodes);
+        }
+    }
+
+    private void drainStandbyNodes() {
+        if (balancer != null) {
+            balancer.setStandby(standbyNodeIds, nodelist);
+        }
     }
 
     public void bindMap(Icmap newMap) {
@@ -180,6 +199,7 @@ public final class MaglevService extends AbstractClusterService implements Local
         balancer = new Balancer(
                 node.nodeId(), node.loop(), keys, groups, this::isQuorate, hashKey, installer, prober, keeper);
         balancer.elector().abilityChanged(keeper.ability());
+        drainStandbyNodes();
     }
 
     private boolean isQuorate() {
@@ -302,6 +322,7 @@ public final class MaglevService extends AbstractClusterService implements Local
     public void attach(ServiceContext node) {
         context = node;
         usePrograms(node.control().configuration());
+        nodelist = node.control().configuration().nodes();
         Path stateDirectory = node.control().stateDirectory();
         disk.execute(() -> readHashKey(node, stateDirectory));
     }
@@ -309,6 +330,8 @@ public final class MaglevService extends AbstractClusterService implements Local
     @Override
     public void configurationChanged(ReloadPlan change) {
         usePrograms(change.next());
+        nodelist = change.next().nodes();
+        drainStandbyNodes();
     }
 
     @Override

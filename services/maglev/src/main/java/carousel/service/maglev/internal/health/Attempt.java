@@ -13,6 +13,15 @@ abstract class Attempt {
         void run() throws IOException;
     }
 
+    /** The node could not start the attempt, so its result says nothing about the backend. */
+    static final class NotRunException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NotRunException(String message, IOException cause) {
+            super(message, cause);
+        }
+    }
+
     final Check check;
     final Conversation conversation;
     private final long deadlineNanos;
@@ -46,6 +55,8 @@ abstract class Attempt {
         }
         try {
             step.run();
+        } catch (NotRunException e) {
+            conversation.conclude(CheckResult.unavailable(String.valueOf(e.getMessage())));
         } catch (ConnectException | PortUnreachableException e) {
             conversation.conclude(CheckResult.REFUSED);
         } catch (IOException | RuntimeException e) {

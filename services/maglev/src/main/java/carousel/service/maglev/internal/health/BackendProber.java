@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.health;
 
+import java.util.Set;
+import java.net.InetAddress;
 import java.util.function.Consumer;
 
 /** Runs health checks. */
@@ -7,4 +9,7 @@ import java.util.function.Consumer;
 public interface BackendProber {
     /** Runs one check. Calls back at most once, on the event loop, when the check has ended or timed out. */
     void check(Probe probe, Consumer<CheckResult> callback);
+
+    /** Selects the addresses that belong to this host. Calls back at most once, on the event loop. */
+    default void findLocal(Set<InetAddress> addresses, Consumer<Set<InetAddress>> callback) {}
 }

@@ -24,6 +24,10 @@ public record CheckResult(Outcome outcome, String detail) {
         return new CheckResult(Outcome.FAILED, reason);
     }
 
+    public static CheckResult unavailable(String reason) {
+        return new CheckResult(Outcome.UNAVAILABLE, reason);
+    }
+
     public boolean isAlive() {
         return outcome == Outcome.PASSED;
     }

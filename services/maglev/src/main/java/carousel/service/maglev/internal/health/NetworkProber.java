@@ -1,10 +1,11 @@
 package carousel.service.maglev.internal.health;
 
+import carousel.text.process.Program;
+import java.util.stream.Collectors;
+import java.util.Set;
 import carousel.api.config.AddressText;
 import carousel.api.process.DaemonThreads;
-import carousel.service.maglev.internal.health.CheckResult.Outcome;
 import carousel.service.maglev.internal.host.HostAddresses;
-import carousel.service.maglev.internal.host.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -82,8 +83,21 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
     public void check(Probe probe, Consumer<CheckResult> callback) {
         submit(() -> {
             var unused = runner.run(probe)
-                    .exceptionally(failure -> CheckResult.failed(failure.toString()))
+                    .exceptionally(failure -> CheckResult.unavailable(failure.toString()))
                     .thenAccept(result -> loop.execute(() -> callback.accept(result)));
+        });
+    }
+
+    @Override
+    public void findLocal(Set<InetAddress> candidates, Consumer<Set<InetAddress>> callback) {
+        submit(() -> {
+            try {
+                Set<InetAddress> local =
+                        candidates.stream().filter(addresses()::isLocal).collect(Collectors.toSet());
+                loop.execute(() -> callback.accept(local));
+            } catch (IOException e) {
+                LOG.debug("Cannot read the host's addresses, so the previous ones stay in use", e);
+            }
         });
     }
 
@@ -178,8 +192,7 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
             attempt.run(attempt::start);
             return attempt.result();
         } catch (PathNetwork.UnavailableException e) {
-            return CompletableFuture.completedFuture(
-                    new CheckResult(Outcome.UNAVAILABLE, String.valueOf(e.getMessage())));
+            return CompletableFuture.completedFuture(CheckResult.unavailable(String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.completedFuture(CheckResult.failed(String.valueOf(e.getMessage())));
         }
@@ -190,6 +203,9 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
             return CompletableFuture.supplyAsync(check, blocking);
         } catch (RejectedExecutionException stopped) {
             return new CompletableFuture<>();
+        } catch (OutOfMemoryError noThread) {
+            return CompletableFuture.completedFuture(
+                    CheckResult.unavailable("no thread could be started: " + noThread.getMessage()));
         }
     }
 
@@ -207,7 +223,9 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
         Check check = probe.check();
         String line = commands.apply(check.name()).strip();
         if (line.isEmpty()) {
-            return CheckResult.failed("set maglev.command." + check.name() + " in this node's corosync.conf");
+            // Leaving the key out is a way to keep a floating address away from a node.
+            String remedy = "set maglev.command." + check.name() + " in this node's corosync.conf";
+            return probe.isVotedOn() ? CheckResult.unavailable(remedy) : CheckResult.failed(remedy);
         }
         Map<String, String> environment = Map.of(
                 "CAROUSEL_BACKEND", AddressText.of(probe.address()),
@@ -216,9 +234,20 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
                         probe.paths().isEmpty()
                                 ? ""
                                 : AddressText.of(probe.paths().get(0).address()));
-        String failure =
-                Programs.run(List.of(line.split("\\s+", -1)), environment, Duration.ofMillis(check.timeoutMillis()));
-        return failure.isEmpty() ? CheckResult.PASSED : CheckResult.failed("the command " + failure);
+        try {
+            Program.Verdict verdict = Program.of(List.of(line.split("\\s+", -1)))
+                    .environment(environment)
+                    .discardOutput()
+                    .check(Duration.ofMillis(check.timeoutMillis()));
+            return switch (verdict.outcome()) {
+                case PASSED -> CheckResult.PASSED;
+                case FAILED -> CheckResult.failed("the command " + verdict.reason());
+                case NOT_RUN -> CheckResult.unavailable("the command " + verdict.reason());
+            };
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return CheckResult.unavailable("the node is stopping");
+        }
     }
 
     private final class Transport implements ProbeRunner.Transport {

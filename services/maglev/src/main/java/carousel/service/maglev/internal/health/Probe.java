@@ -10,8 +10,16 @@ import java.util.List;
  * @param paths the paths that must work, one for each pool with such a backend; empty to check only the address itself
  */
 public record Probe(String name, Check check, InetAddress address, List<ServicePath> paths) {
+    /** The start of the name of a probe that belongs to a floating address. */
+    public static final String FLOATING_PREFIX = "floating/";
+
     /** Returns the name by which members report the probe of a backend to each other. Release 0.2.0 uses the same names. */
     public static String name(Check check, InetAddress address) {
         return check.name() + " " + address.getHostAddress();
+    }
+
+    /** Returns whether the probe checks a backend. The result of any other probe concerns only this node. */
+    public boolean isVotedOn() {
+        return !name.startsWith(FLOATING_PREFIX);
     }
 }

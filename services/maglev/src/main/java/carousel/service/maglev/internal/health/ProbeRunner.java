@@ -103,6 +103,8 @@ final class ProbeRunner {
     }
 
     private static CheckResult worse(CheckResult first, CheckResult second) {
-        return !first.isAlive() || second.equals(CheckResult.PASSED) ? first : second;
+        boolean hasOnlySecondFailed =
+                first.outcome() == Outcome.UNAVAILABLE && !second.isAlive() && second.outcome() != Outcome.UNAVAILABLE;
+        return !hasOnlySecondFailed && (!first.isAlive() || second.equals(CheckResult.PASSED)) ? first : second;
     }
 }

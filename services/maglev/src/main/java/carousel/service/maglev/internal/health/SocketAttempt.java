@@ -34,7 +34,7 @@ final class SocketAttempt extends Attempt {
     @Override
     void start() throws IOException {
         if (check.type().protocol() == Protocol.UDP) {
-            DatagramChannel datagrams = DatagramChannel.open();
+            DatagramChannel datagrams = open(DatagramChannel::open);
             channel = datagrams;
             datagrams.configureBlocking(false);
             datagrams.connect(address);
@@ -42,13 +42,26 @@ final class SocketAttempt extends Attempt {
             datagrams.send(ByteBuffer.wrap(conversation.start()), address);
             return;
         }
-        SocketChannel connection = SocketChannel.open();
+        SocketChannel connection = open(SocketChannel::open);
         channel = connection;
         connection.configureBlocking(false);
         isConnected = connection.connect(address);
         SelectionKey key = connection.register(selector, SelectionKey.OP_CONNECT, this);
         if (isConnected) {
             send(connection, key, conversation.start());
+        }
+    }
+
+    private interface Opener<T> {
+        T open() throws IOException;
+    }
+
+    /** Opens a channel. That fails for reasons of this node, such as its limit of open files. */
+    private static <T> T open(Opener<T> opener) throws NotRunException {
+        try {
+            return opener.open();
+        } catch (IOException e) {
+            throw new NotRunException("no socket could be opened: " + e.getMessage(), e);
         }
     }
 

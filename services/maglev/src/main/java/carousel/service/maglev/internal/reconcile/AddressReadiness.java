@@ -144,7 +144,7 @@ public final class AddressReadiness {
         return Collections.unmodifiableMap(addresses);
     }
 
-    /** Returns the blocked addresses, and the pools whose checks cannot prove the clients' path. */
+    /** Returns the blocked addresses, and the pools whose checks cannot run or prove the clients' path. */
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
         addresses.forEach((address, status) -> {
@@ -156,6 +156,7 @@ public final class AddressReadiness {
             Optional.ofNullable(state.pools().get(name))
                     .flatMap(this::unprovenPath)
                     .ifPresent(problems::add);
+            Optional.ofNullable(state.pools().get(name)).flatMap(this::notRun).ifPresent(problems::add);
         }
         return problems;
     }
@@ -163,12 +164,23 @@ public final class AddressReadiness {
     private Optional<Problem> unprovenPath(Pool pool) {
         return pool.backends().stream()
                 .flatMap(backend -> finding(pool, backend).stream())
-                .filter(finding -> finding.isAlive() && !finding.detail().isEmpty())
+                .filter(finding -> finding.isRun() && finding.isAlive() && !finding.detail().isEmpty())
                 .findFirst()
                 .map(finding -> new Problem(
                         "pool " + pool.name(),
                         "The health check cannot prove the clients' path (" + finding.detail()
                                 + "). Fix that, or set the check's key via to backend."));
+    }
+
+    private Optional<Problem> notRun(Pool pool) {
+        return pool.backends().stream()
+                .flatMap(backend -> finding(pool, backend).stream())
+                .filter(finding -> !finding.isRun())
+                .findFirst()
+                .map(finding -> new Problem(
+                        "pool " + pool.name(),
+                        "This node cannot run the health check (" + finding.detail()
+                                + "). The other nodes' results decide, or else the last ones stay. Fix the cause."));
     }
 
     /** Returns the state that the data planes have. */

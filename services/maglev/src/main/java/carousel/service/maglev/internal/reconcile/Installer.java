@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.reconcile;
 
+import java.util.Set;
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
@@ -38,7 +39,10 @@ public final class Installer {
 
     private record Request(int nodeId, AgreedState agreed, MaglevSettings configuration) {}
 
-    private record Desired(ForwardingState state, MaglevSettings configuration) {}
+    /** What a forwarding state is built from; see {@link StateFactory#build}. */
+    private record Inputs(Request request, Set<String> dead, Set<String> standby) {}
+
+    private record Desired(Inputs inputs, ForwardingState state, MaglevSettings configuration) {}
 
     private final Executor thread;
     private final RouteAnnouncer announcer;
@@ -47,6 +51,7 @@ public final class Installer {
     private final AtomicReference<@Nullable Request> next = new AtomicReference<>();
     private final AtomicBoolean isPassScheduled = new AtomicBoolean();
     private volatile Map<String, HealthFinding> findings = Map.of();
+    private volatile Placement placement = Placement.NONE;
 
     // Written only by the installer thread.
 
@@ -83,6 +88,21 @@ public final class Installer {
     public void setFindings(Map<String, HealthFinding> newFindings) {
         findings = newFindings;
         requestReconcile();
+    }
+
+    public void setPlacement(Placement newPlacement) {
+        if (!newPlacement.equals(placement)) {
+            placement = newPlacement;
+            requestReconcile();
+        }
+    }
+
+    /** Returns whether this node has virtual addresses, and its data planes can forward none of them. */
+    public boolean forwardsNothing() {
+        NodeCondition last = condition;
+        return last != null
+                && !last.readiness().addresses().isEmpty()
+                && PlaneStatus.forwardable(last.planes().values()).isEmpty();
     }
 
     /** Schedules a pass. It may be called on any thread and does not block. */
@@ -123,18 +143,27 @@ public final class Installer {
         steps.forEach(step -> problems.addAll(run(step, readiness)));
         NodeCondition before = condition;
         pools = factory == null ? Map.of() : factory.reports();
-        condition = new NodeCondition(readiness, statuses, List.copyOf(problems), announcer.announcements());
+        condition = new NodeCondition(readiness, statuses, List.copyOf(problems), announcer.announcements(), now.inputs().standby());
         logChanges(before == null ? List.of() : before.problems(), problems);
     }
 
     private @Nullable Desired newestDesired() {
-        Request request = next.getAndSet(null);
-        if (request != null) {
+        Request request = next.get();
+        if (request == null) {
+            return null;
+        }
+        Placement hosts = placement;
+        Set<String> dead = StateFactory.deadFor(request.agreed(), request.configuration(), hosts, findings);
+        Inputs inputs = new Inputs(request, dead, hosts.standby());
+        if (desired == null || !desired.inputs().equals(inputs)) {
             if (factory == null || factoryNode != request.nodeId()) {
                 factory = new StateFactory(request.nodeId());
                 factoryNode = request.nodeId();
             }
-            desired = new Desired(factory.build(request.agreed(), request.configuration()), request.configuration());
+            desired = new Desired(
+                    inputs,
+                    factory.build(request.agreed(), request.configuration(), dead, hosts.standby()),
+                    request.configuration());
         }
         return desired;
     }

@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.reconcile;
 
+import java.util.Set;
 import carousel.api.maglev.PlaneStatus;
 import java.net.InetAddress;
 import java.util.List;
@@ -11,9 +12,10 @@ import java.util.Map;
  * @param planes the status of each data plane by name, in the order in which a packet passes through them
  * @param problems all problems, including those of the data planes
  * @param announcements what routers know about each address; empty if the node has no hook
+ * @param standbyBackends see {@link Placement#standby}
  */
 public record NodeCondition(
         AddressReadiness readiness,
         Map<String, PlaneStatus> planes,
         List<Problem> problems,
-        Map<InetAddress, RouteAnnouncer.Announcement> announcements) {}
+        Map<InetAddress, RouteAnnouncer.Announcement> announcements, Set<String> standbyBackends) {}

@@ -1,5 +1,10 @@
 package carousel.service.maglev.internal.reconcile;
 
+import java.util.function.Function;
+import carousel.service.maglev.internal.health.Probe;
+import carousel.service.maglev.internal.health.Check;
+import java.util.HashSet;
+import java.util.Set;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.ForwardingSettings;
@@ -35,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds forwarding states from the agreed state. They are identical on all nodes except for the local tunnel
- * addresses. Only lookup tables whose inputs have changed are rebuilt. Not thread-safe.
+ * addresses and {@link #deadFor}. Only lookup tables whose inputs have changed are rebuilt. Not thread-safe.
  */
 final class StateFactory {
     private static final String BALANCERS = "balancers";
@@ -52,12 +57,47 @@ final class StateFactory {
         this.nodeId = nodeId;
     }
 
-    /** Builds a state. It has no virtual addresses if this node is not a balancer. */
-    ForwardingState build(AgreedState agreed, MaglevSettings configuration) {
+    /**
+     * Returns the probes that count as dead on this node. If the votes leave a pool without a backend, the node uses
+     * those on its own host that pass its own check. Two servers that cannot reach each other vote each other down, and
+     * the one that the clients reach must still serve.
+     */
+    static Set<String> deadFor(
+            AgreedState agreed, MaglevSettings configuration, Placement hosts, Map<String, HealthFinding> findings) {
+        Set<String> dead = new HashSet<>(agreed.dead());
+        for (PoolSettings pool : configuration.pools().values()) {
+            Check check = pool.check();
+            if (check == null
+                    || pool.backends().stream()
+                            .anyMatch(backend ->
+                                    state(pool, backend, agreed.dead(), hosts.standby()) == Backend.State.UP)) {
+                continue;
+            }
+            for (BackendSettings backend : pool.backends()) {
+                String probe = Probe.name(check, backend.address());
+                HealthFinding own = findings.get(probe);
+                if (hosts.own().contains(backend.address().getHostAddress())
+                        && own != null
+                        && own.isRun()
+                        && own.isAlive()) {
+                    dead.remove(probe);
+                }
+            }
+        }
+        return dead;
+    }
+
+    /**
+     * Builds a state. It has no virtual addresses if this node is not a balancer.
+     *
+     * @param dead the result of {@link #deadFor}
+     * @param standby the addresses of the backends that drain because their node is in standby
+     */
+    ForwardingState build(AgreedState agreed, MaglevSettings configuration, Set<String> dead, Set<String> standby) {
         Map<String, Filled> kept = new HashMap<>();
         Map<String, Pool> pools = new HashMap<>();
         for (PoolSettings plan : configuration.pools().values()) {
-            pools.put(plan.name(), pool(plan, agreed, kept));
+            pools.put(plan.name(), pool(plan, agreed, backend -> state(plan, backend, dead, standby), kept));
         }
         Inet4Address tunnel4 = configuration.tunnels4().get(nodeId);
         Inet6Address tunnel6 = configuration.tunnels6().get(nodeId);
@@ -80,12 +120,12 @@ final class StateFactory {
                 agreed.epoch(), settings, isBalancer ? configuration.addresses() : List.of(), pools, balancers);
     }
 
-    private Pool pool(PoolSettings plan, AgreedState agreed, Map<String, Filled> kept) {
+    private Pool pool(PoolSettings plan, AgreedState agreed, Function<BackendSettings, Backend.State> states, Map<String, Filled> kept) {
         List<Backend> backends = new ArrayList<>();
         List<String> names = new ArrayList<>();
         List<Integer> weights = new ArrayList<>();
         for (BackendSettings backend : plan.backends()) {
-            Backend.State state = state(plan, backend, agreed);
+            Backend.State state = states.apply(backend);
             backends.add(
                     new Backend(backend.name(), backend.address(), backend.encapsulation(), state, backend.port()));
             names.add(backend.name());
@@ -96,11 +136,11 @@ final class StateFactory {
         return new Pool(plan.name(), backends, table, plan.fallback());
     }
 
-    private static Backend.State state(PoolSettings pool, BackendSettings backend, AgreedState agreed) {
-        if (backend.adminState() == AdminState.DISABLED || SlowStart.isDead(pool.check(), backend, agreed.dead())) {
+    private static Backend.State state(PoolSettings pool, BackendSettings backend, Set<String> dead, Set<String> standby) {
+        if (backend.adminState() == AdminState.DISABLED || SlowStart.isDead(pool.check(), backend, dead)) {
             return Backend.State.DOWN;
         }
-        return backend.adminState() == AdminState.DRAINING || backend.weight() == 0
+        return backend.adminState() == AdminState.DRAINING || backend.weight() == 0 || standby.contains(backend.address().getHostAddress())
                 ? Backend.State.DRAINING
                 : Backend.State.UP;
     }

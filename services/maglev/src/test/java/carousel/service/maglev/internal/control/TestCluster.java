@@ -1,5 +1,10 @@
 package carousel.service.maglev.internal.control;
 
+import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.net.InetAddress;
+import carousel.service.maglev.internal.health.Probe;
+import carousel.service.maglev.internal.health.BackendProber;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cmap.CmapValue;
@@ -55,9 +60,11 @@ public final class TestCluster {
     }
 
     /** One balancer with a plane in memory, and the backends that it cannot reach. */
-    final class Node {
+    final class Node implements BackendProber {
         final FakeIcmap map = new FakeIcmap();
         final Set<String> unreachable = new HashSet<>();
+        final Set<String> ownAddresses = new HashSet<>();
+        boolean canRunChecks = true;
         final MemoryPlane plane = new MemoryPlane(loop::nanoTime);
         final Installer installer =
                 new Installer(reconciler, new RouteAnnouncer(Runnable::run, loop::nanoTime, Duration.ofSeconds(10)));
@@ -75,11 +82,26 @@ public final class TestCluster {
                     () -> isQuorate && network.ring(id).size() >= quorum,
                     () -> "%032x".formatted(id),
                     installer,
-                    (probe, answer) -> loop.execute(() -> answer.accept(
-                            unreachable.contains(probe.address().getHostAddress())
-                                    ? CheckResult.failed("no response")
-                                    : CheckResult.PASSED)),
+                    this,
                     next -> assignment = next);
+        }
+
+        @Override
+        public void check(Probe probe, Consumer<CheckResult> callback) {
+            loop.execute(() -> callback.accept(canRunChecks ? result(probe) : CheckResult.unavailable("no process")));
+        }
+
+        private CheckResult result(Probe probe) {
+            return unreachable.contains(probe.address().getHostAddress())
+                    ? CheckResult.failed("no response")
+                    : CheckResult.PASSED;
+        }
+
+        @Override
+        public void findLocal(Set<InetAddress> addresses, Consumer<Set<InetAddress>> callback) {
+            loop.execute(() -> callback.accept(addresses.stream()
+                    .filter(address -> ownAddresses.contains(address.getHostAddress()))
+                    .collect(Collectors.toSet())));
         }
 
         void set(String key, String value) {

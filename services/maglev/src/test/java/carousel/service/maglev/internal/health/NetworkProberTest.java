@@ -283,6 +283,10 @@ class NetworkProberTest {
         assertEquals(CheckResult.PASSED, run(check).join());
         command = "sh " + script + " other";
         assertEquals("the command exited with status 1", run(check).join().detail());
+        for (String unusable : List.of(directory.resolve("absent").toString(), "env " + directory.resolve("absent"))) {
+            command = unusable;
+            assertEquals(CheckResult.Outcome.UNAVAILABLE, run(check).join().outcome(), unusable);
+        }
         command = "sleep 600";
         assertEquals(
                 "the command did not exit within 200 ms and was killed",
