@@ -10,6 +10,9 @@
 #include <linux/bpf.h>
 #include <bpf/bpf_helpers.h>
 
+/* Hides from the compiler what it knows about a value, so that it keeps a following check that older verifiers need. */
+#define OPAQUE(value) asm volatile("" : "+r"(value))
+
 #define SERVICE_ROWS 16384
 #define COUNTER_ROWS 4096
 #define BACKEND_ROWS 16384
