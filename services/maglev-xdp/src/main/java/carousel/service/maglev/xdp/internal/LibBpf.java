@@ -45,6 +45,10 @@ final class LibBpf {
 
     static native int bpf_program__fd(Pointer program);
 
+    static native int bpf_program__set_log_level(Pointer program, int level);
+
+    static native int bpf_program__set_log_buf(Pointer program, Pointer buffer, long bytes);
+
     static native int bpf_map__fd(Pointer map);
 
     static native int bpf_map__set_max_entries(Pointer map, int entries);

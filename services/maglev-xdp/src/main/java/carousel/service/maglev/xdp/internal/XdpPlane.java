@@ -371,10 +371,10 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         String remedy = switch (e.errno()) {
             case LibC.EPERM -> "Run the node as root, or with the capabilities CAP_BPF, CAP_NET_ADMIN and CAP_PERFMON.";
             case LibC.ENOMEM -> "Give the node more memory, or reduce maglev.connections.";
-            case LibC.EINVAL, LibC.ENOSYS -> "It requires a recent kernel with BPF support.";
+            case LibC.EINVAL, LibC.ENOSYS -> "It requires Linux 6.1 or newer with BPF support.";
             default -> "Packets are forwarded in user space instead.";
         };
-        return new IOException("The kernel rejected the XDP program: " + e.getMessage() + ". " + remedy, e);
+        return new IOException("The kernel rejected the XDP program: " + e.getMessage() + ". " + remedy + " The kernel is Linux " + System.getProperty("os.version") + ".", e);
     }
 
     @Override

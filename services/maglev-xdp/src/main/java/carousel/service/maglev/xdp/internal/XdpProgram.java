@@ -1,5 +1,6 @@
 package carousel.service.maglev.xdp.internal;
 
+import java.util.Optional;
 import carousel.api.os.SystemCallException;
 import com.sun.jna.Memory;
 import com.sun.jna.Pointer;
@@ -37,6 +38,7 @@ final class XdpProgram implements AutoCloseable {
     private final Pointer object;
     private final int buckets;
     private final List<Mapping> mappings = new ArrayList<>();
+    private final List<VerifierLog> logs = new ArrayList<>();
 
     /**
      * Loads the program.
@@ -46,9 +48,13 @@ final class XdpProgram implements AutoCloseable {
      * @param pins the directory in which the persistent maps are pinned; null if they end with this process
      * @param before an earlier program of this process, whose persistent maps are reused if {@code pins} is null
      */
-    XdpProgram(int buckets, int slots, @Nullable Path pins, @Nullable XdpProgram before) throws SystemCallException {
+    XdpProgram(int buckets, int slots, @Nullable Path pins, @Nullable XdpProgram before) throws IOException {
+        this(read(), buckets, slots, pins, before);
+    }
+
+    /** Loads the program from the content of an object file. */
+    XdpProgram(byte[] elf, int buckets, int slots, @Nullable Path pins, @Nullable XdpProgram before) throws IOException {
         this.buckets = buckets;
-        byte[] elf = read();
         Memory bytes = Structs.of(elf);
         Memory name = Structs.of("maglev");
         Memory options = Structs.options(16);
@@ -68,14 +74,39 @@ final class XdpProgram implements AutoCloseable {
                     LibBpf.check(LibBpf.bpf_map__reuse_fd(find(map), before.map(map)));
                 }
             }
-            LibBpf.check(LibBpf.bpf_object__load(object));
-        } catch (SystemCallException e) {
+            load();
+        } catch (IOException e) {
             LibBpf.bpf_object__close(object);
             throw e;
         } finally {
             Reference.reachabilityFence(name);
             Reference.reachabilityFence(bytes);
         }
+    }
+
+    private void load() throws IOException {
+        for (String name : List.of("maglev", "trace")) {
+            logs.add(new VerifierLog(LibBpf.check(LibBpf.bpf_object__find_program_by_name(object, name))));
+        }
+        try {
+            LibBpf.check(LibBpf.bpf_object__load(object));
+        } catch (SystemCallException e) {
+            Optional<String> reason =
+                    logs.stream().flatMap(log -> log.reason().stream()).reduce((accepted, rejected) -> rejected);
+            if (reason.isEmpty()) {
+                throw e;
+            }
+            throw new IOException(
+                    "The verifier of Linux " + System.getProperty("os.version") + " rejected the XDP program: "
+                            + reason.get() + ". Packets are forwarded in user space instead. The program needs Linux 6.1"
+                            + " or newer, and without root the capability CAP_PERFMON.",
+                    e);
+        }
+    }
+
+    /** Returns the most instructions that the kernel's verifier has processed for one of the programs. */
+    int verifiedInstructions() {
+        return logs.stream().mapToInt(VerifierLog::instructions).max().orElse(0);
     }
 
     /** Removes the pinned tables that do not fit a connection table of this size, because they cannot be reused. */
@@ -109,7 +140,7 @@ final class XdpProgram implements AutoCloseable {
         }
     }
 
-    private static byte[] read() {
+    static byte[] read() {
         try (InputStream stream = XdpProgram.class.getResourceAsStream(OBJECT)) {
             if (stream == null) {
                 throw new IllegalStateException("The bundle has no " + OBJECT + ".");

@@ -1,0 +1,45 @@
+package carousel.service.maglev.xdp.internal;
+
+import carousel.api.os.SystemCallException;
+import com.sun.jna.Memory;
+import com.sun.jna.Pointer;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What the kernel's verifier reports about one program. It must stay reachable until the program is loaded. */
+final class VerifierLog {
+    /** Errors and statistics only. A trace would overflow any buffer, and Linux before 6.4 then loses the error. */
+    private static final int STATISTICS = 4;
+
+    private static final int BUFFER_BYTES = 64 << 10;
+    private static final int MAX_REASON_LINES = 3;
+    private static final Pattern INSTRUCTIONS = Pattern.compile("processed ([0-9]{1,9}) insns");
+    private static final String FIRST_STATISTIC = "verification time";
+
+    private final Memory buffer = Structs.zeroed(BUFFER_BYTES);
+
+    VerifierLog(Pointer program) throws SystemCallException {
+        LibBpf.check(LibBpf.bpf_program__set_log_level(program, STATISTICS));
+        LibBpf.check(LibBpf.bpf_program__set_log_buf(program, buffer, BUFFER_BYTES));
+    }
+
+    /** Returns why the verifier has rejected the program, or nothing if it has not. */
+    Optional<String> reason() {
+        List<String> errors = buffer.getString(0)
+                .lines()
+                .takeWhile(line -> !line.startsWith(FIRST_STATISTIC))
+                .toList();
+        return errors.isEmpty()
+                ? Optional.empty()
+                : Optional.of(String.join(
+                        "; ", errors.subList(Math.max(0, errors.size() - MAX_REASON_LINES), errors.size())));
+    }
+
+    /** Returns the number of instructions that the verifier has processed, or 0 if it has not run. */
+    int instructions() {
+        Matcher count = INSTRUCTIONS.matcher(buffer.getString(0));
+        return count.find() ? Integer.parseInt(count.group(1)) : 0;
+    }
+}
