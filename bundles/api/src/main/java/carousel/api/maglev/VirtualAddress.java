@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param echo how pings are handled
  * @param affinity keeps each client on one backend, or null. If set, the client's prefix is hashed instead of {@code
  *     flowKey}
+ * @param otherPortsLocal whether the host itself gets the packets to this IP address that match no entry. They are
+ *     dropped unless one entry of the IP address has this set
  */
 public record VirtualAddress(
         String name,
@@ -29,7 +31,23 @@ public record VirtualAddress(
         boolean connections,
         boolean fragments,
         Echo echo,
-        @Nullable Affinity affinity) {
+        @Nullable Affinity affinity,
+        boolean otherPortsLocal) {
+    /** Creates an address whose other ports are closed. */
+    public VirtualAddress(
+            String name,
+            InetAddress address,
+            int protocol,
+            int port,
+            String pool,
+            FlowKey flowKey,
+            boolean connections,
+            boolean fragments,
+            Echo echo,
+            @Nullable Affinity affinity) {
+        this(name, address, protocol, port, pool, flowKey, connections, fragments, echo, affinity, false);
+    }
+
     /** Creates an address without affinity. */
     public VirtualAddress(
             String name,

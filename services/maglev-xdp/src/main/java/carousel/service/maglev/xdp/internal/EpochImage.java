@@ -158,7 +158,7 @@ final class EpochImage {
     void mark(VirtualAddress address) throws IOException {
         int row = allocateRow(address, 0, 0);
         if (image.getInt(row + POOL) == 0) {
-            image.putInt(row + FLAGS, MARK);
+            image.putInt(row + FLAGS, image.getInt(row + FLAGS) | MARK | (address.otherPortsLocal() ? FOREIGN : 0));
         }
     }
 

@@ -1,5 +1,6 @@
 package carousel.service.maglev.xdp.internal;
 
+import carousel.api.maglev.VirtualAddress;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.maglev.Backend.Encapsulation;
@@ -87,5 +88,14 @@ class DirectRoutingTest {
                 .slots("translated", 13, "10.77.0.12")
                 .build());
         assertResult(TestRun.PASS, packet(false, 0, 64), packet(false, 0, 64));
+    }
+
+    @Test
+    void passesOtherPortsOnlyIfTheyBelongToTheHost() throws IOException {
+        assertEquals(TestRun.DROP, kernel.run(Packets.udp("10.9.1.5", 1000, States.WEB, 123, 10)).action());
+        kernel.install(states.address(new VirtualAddress(
+                        "web", Packets.address(States.WEB), 6, 80, "all", FlowKey.FIVE_TUPLE, true, true, VirtualAddress.Echo.FORWARD, null, true))
+                .build());
+        assertEquals(TestRun.PASS, kernel.run(Packets.udp("10.9.1.5", 1000, States.WEB, 123, 10)).action());
     }
 }

@@ -37,6 +37,11 @@ public final class ConfigurationParser {
     /** Linux limits the name of a network device to 15 characters. */
     private static final Pattern DEVICE = Pattern.compile("[A-Za-z0-9_-]{1,15}");
 
+    private enum OtherPorts {
+        DROP,
+        LOCAL
+    }
+
     private final KeyReader keys;
 
     private ConfigurationParser(KeyReader keys) {
@@ -223,6 +228,7 @@ public final class ConfigurationParser {
                 keys.flag(prefix + "conn", true),
                 keys.flag(prefix + "frag", true),
                 keys.choice(prefix + "icmp_echo", Echo.FORWARD, Echo.class),
-                affinity(prefix, address));
+                affinity(prefix, address),
+                keys.choice(prefix + "other_ports", OtherPorts.DROP, OtherPorts.class) == OtherPorts.LOCAL);
     }
 }

@@ -298,11 +298,12 @@ final class Ruleset {
         }
     }
 
-    /** Keeps the host from routing the remaining packets back to the network, unless another plane serves them. */
+    /** Keeps the host from routing the remaining packets back to the network, unless another plane or the host serves them. */
     private void dropOtherPackets(InetAddress address) {
         boolean isShared = state.addresses().stream()
                 .anyMatch(other ->
-                        other.address().equals(address) && !state.poolOf(other).isTranslated());
+                        other.address().equals(address)
+                                && (other.otherPortsLocal() || !state.poolOf(other).isTranslated()));
         if (!isShared) {
             rule("observe", destination(address) + " drop");
         }

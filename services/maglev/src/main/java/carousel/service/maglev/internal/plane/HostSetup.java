@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.plane;
 
+import java.util.stream.Collectors;
+import carousel.api.maglev.VirtualAddress;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
@@ -111,9 +113,16 @@ final class HostSetup {
                 held.add(service.address());
             }
         }
+        Set<InetAddress> open = state.addresses().stream()
+                .filter(VirtualAddress::otherPortsLocal)
+                .map(VirtualAddress::address)
+                .collect(Collectors.toSet());
+        List<VirtualAddress> shared = state.addresses().stream()
+                .filter(address -> open.contains(address.address()) && !state.poolOf(address).isTranslated())
+                .toList();
         for (Service service : services) {
             InetAddress address = service.address();
-            for (Address own : host.find(address)) {
+            for (Address own : open.contains(address) ? List.<Address>of() : host.find(address)) {
                 boolean isOnLoopback = own.link() == HostNetwork.LOOPBACK;
                 if (!local.isOwn(own) && !(isOnLoopback && held.contains(address))) {
                     Link link = host.link(own.link());
@@ -130,12 +139,13 @@ final class HostSetup {
         held.removeIf(address ->
                 obstacles.isBlocked(address) && host.find(address).stream().noneMatch(local::isOwn));
         try {
-            local.hold(held, device);
+            local.hold(held, shared, device);
         } catch (IOException e) {
             String message = "Cannot set up this host as a backend (" + e.getMessage()
                     + "). It needs CAP_NET_ADMIN and a kernel with policy routing (CONFIG_IP_MULTIPLE_TABLES).";
             obstacles.report(message);
             held.forEach(address -> obstacles.block(address, message));
+            shared.forEach(service -> obstacles.block(service.address(), message));
         }
     }
 

@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.plane;
 
+import java.util.HashSet;
+import carousel.api.maglev.VirtualAddress;
 import carousel.api.config.AddressText;
 import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.host.Netlink.Kind;
@@ -40,6 +42,7 @@ final class LocalBackends {
 
     private final Netlink netlink;
     private final HostNetwork host;
+    private final String device;
     private final Consumer<String> changes;
 
     /** The number of the routing table. It is also the metric of the addresses, which shows that they are the plane's. */
@@ -48,6 +51,7 @@ final class LocalBackends {
     LocalBackends(Netlink netlink, HostNetwork host, String device, Consumer<String> changes) {
         this.netlink = netlink;
         this.host = host;
+        this.device = device;
         this.changes = changes;
         table = table(device);
     }
@@ -64,11 +68,18 @@ final class LocalBackends {
 
     /** Removes all addresses, routes and rules. The kernel settings stay. */
     void release() throws IOException {
-        hold(Set.of(), 0);
+        hold(Set.of(), List.of(), 0);
     }
 
-    /** Holds exactly these addresses. An address is on the host only while its routes and rules exist. */
-    void hold(Set<InetAddress> addresses, int deviceIndex) throws IOException {
+    /**
+     * Holds exactly these addresses. An address is on the host only while its routes and rules exist.
+     *
+     * @param shared the balanced ports of the addresses whose other ports belong to the host. They get routes and rules
+     *     also if they are not held, because the host may have them on an interface
+     */
+    void hold(Set<InetAddress> addresses, List<VirtualAddress> shared, int deviceIndex) throws IOException {
+        Set<InetAddress> diverted = new HashSet<>(addresses);
+        shared.forEach(service -> diverted.add(service.address()));
         for (Address address : host.addresses()) {
             if (isOwn(address) && !addresses.contains(address.address())) {
                 netlink.delete(message(address.address()));
@@ -79,22 +90,25 @@ final class LocalBackends {
                 .map(Link::name)
                 .sorted()
                 .toList();
-        if (!addresses.isEmpty()) {
+        if (!diverted.isEmpty()) {
             // The kernel does not forward a packet that it has already assigned to a local socket.
             new Sysctl("ipv4/ip_early_demux").ensure(0, changes);
         }
         if (addresses.stream().anyMatch(Inet4Address.class::isInstance)) {
             hideFromArp(links);
         }
-        setRoutes(addresses, deviceIndex);
+        setRoutes(diverted, deviceIndex);
+        List<String> inputs = new ArrayList<>(links);
+        inputs.add(device); // for the probes of the firewall
         for (int family : new int[] {Netlink.AF_INET, Netlink.AF_INET6}) {
-            boolean isUsed = addresses.stream().anyMatch(address -> Netlink.family(address) == family);
-            if (new DivertRules(netlink, table).ensure(family, isUsed ? links : List.of())) {
+            boolean isUsed = diverted.stream().anyMatch(address -> Netlink.family(address) == family);
+            if (new DivertRules(netlink, table).ensure(family, isUsed ? inputs : List.of(), shared)) {
                 changes.accept("the IPv" + (family == Netlink.AF_INET ? 4 : 6) + " routing rules");
             }
         }
         for (InetAddress address : addresses) {
-            if (host.find(address).isEmpty()) {
+            // The address on an interface is that of an owner, and leaves with the ownership.
+            if (host.find(address).stream().noneMatch(own -> own.link() == HostNetwork.LOOPBACK)) {
                 netlink.replace(message(address));
                 changes.accept("the address " + AddressText.of(address) + " on lo");
             }

@@ -38,6 +38,7 @@ class KeysPageTest {
     /** A valid value other than the default, by the last part of the key. Numbers not listed are raised by one. */
     private static final Map<String, String> OTHER_VALUES = pairs("""
             addr=192.0.2.2 proto=udp pool=other key=source conn=no frag=no icmp_echo=drop backends=10.0.0.4
+            other_ports=local
             encap=ipip check=none fallback=other table_size=251 type=http port=81 path=/up connections=1024 device=other
             hash_key=0123456789abcdef0123456789abcdef tracer=10.0.0.8 persistent=yes interfaces=eth0 state=draining
             affinity_prefix=24 snat=yes via=backend vip=web host=example.com status=200 verify=yes send=a expect=a
