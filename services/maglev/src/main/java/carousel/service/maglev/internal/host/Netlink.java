@@ -19,6 +19,7 @@ public final class Netlink implements AutoCloseable {
     // The flags of a request.
     public static final int ACKNOWLEDGE = 4;
     public static final int DUMP = 0x300;
+    public static final int CREATE = 0x400;
 
     /** The part of the kernel that a socket talks to. */
     public enum Subsystem {
@@ -83,8 +84,7 @@ public final class Netlink implements AutoCloseable {
     private static final int REQUEST = 1;
     private static final int INTERRUPTED = 0x10;
     private static final int REPLACE = 0x100;
-    private static final int CREATE = 0x400;
-
+    
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int MAX_DUMP_ATTEMPTS = 10;
 
@@ -179,10 +179,32 @@ public final class Netlink implements AutoCloseable {
      * @throws RejectedException if the kernel responds with an error
      */
     public void exchange(int requestType, int flags, ByteBuffer body, ResponseReader reader) throws IOException {
-        int length = HEADER_BYTES + body.remaining();
-        bytes.clear().putInt(length).putShort((short) requestType);
-        bytes.putShort((short) (REQUEST | flags)).putLong(0).put(body);
-        if (LibC.write(descriptor, Pointer.nativeValue(buffer), length) < 0) {
+        bytes.clear();
+        append(new Request(requestType, flags, body));
+        sendAndReceive(flags, reader);
+    }
+
+    /** A message for {@link #transact}. The length of the body must be a multiple of four. */
+    public record Request(int type, int flags, ByteBuffer body) {}
+
+    /**
+     * Sends several messages at once, of which exactly one has the flag {@link #ACKNOWLEDGE}.
+     *
+     * @throws RejectedException if the kernel rejects any of them. The socket must then be closed
+     */
+    public void transact(List<Request> requests) throws IOException {
+        bytes.clear();
+        requests.forEach(this::append);
+        sendAndReceive(ACKNOWLEDGE, body -> {});
+    }
+
+    private void append(Request request) {
+        bytes.putInt(HEADER_BYTES + request.body().remaining()).putShort((short) request.type());
+        bytes.putShort((short) (REQUEST | request.flags())).putLong(0).put(request.body());
+    }
+
+    private void sendAndReceive(int flags, ResponseReader reader) throws IOException {
+        if (LibC.write(descriptor, Pointer.nativeValue(buffer), bytes.position()) < 0) {
             throw new RejectedException(Native.getLastError());
         }
         wasInterrupted = false;

@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The data plane {@code nat}. It keeps one nftables table equal to the {@link Ruleset} for the current state. */
-public final class NatPlane implements DataPlane {
+public final class NatPlane implements DataPlane, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
     /** Each attempt starts a process, so a lasting failure is not retried on every pass of the reconcile loop. */
@@ -53,6 +53,8 @@ public final class NatPlane implements DataPlane {
     private volatile @Nullable Installed installed;
     private String failure = "";
     private long failureNanos;
+    private @Nullable HookKeeper keeper;
+    private String keeperFailure = "";
 
     /** Whether the plane has looked for the table of a killed node whose configuration had NAT. */
     private boolean hasLookedForLeftovers;
@@ -85,6 +87,7 @@ public final class NatPlane implements DataPlane {
             removeUnwantedTable(rules);
             if (!rules.addresses().isEmpty()) {
                 writeTable(rules);
+                keepHooks(rules);
             }
             failure = "";
         } catch (IOException e) {
@@ -100,12 +103,34 @@ public final class NatPlane implements DataPlane {
                 && (rules.addresses().isEmpty() || !before.rules().table().equals(rules.table()))) {
             Nft.run(before.rules().deleteScript());
             installed = null;
+            close();
         } else if (before == null && !hasLookedForLeftovers && rules.addresses().isEmpty()) {
             hasLookedForLeftovers = true;
             if (hasTable(rules)) {
                 Nft.run(rules.deleteScript());
             }
         }
+    }
+
+    private void keepHooks(Ruleset rules) {
+        try {
+            if (keeper == null) {
+                keeper = new HookKeeper(rules.table() + "_hooks");
+            }
+            keeperFailure = "";
+        } catch (IOException e) {
+            keeperFailure = "A reload of the firewall with \"flush ruleset\" would break NAT connections, because the"
+                    + " kernel has rejected a table with the flag owner (" + e.getMessage() + "). It needs Linux 5.12.";
+        }
+    }
+
+    /** Releases the table that protects connections from a flush. The rules stay. */
+    @Override
+    public void close() {
+        if (keeper != null) {
+            keeper.close();
+        }
+        keeper = null;
     }
 
     private static boolean hasTable(Ruleset rules) {
@@ -193,7 +218,7 @@ public final class NatPlane implements DataPlane {
         return clockNanos.getAsLong() - failureNanos >= RETRY_NANOS;
     }
 
-    private static PlaneStatus status(Ruleset rules) throws IOException {
+    private PlaneStatus status(Ruleset rules) throws IOException {
         HostAddresses host = HostAddresses.read();
         Set<InetAddress> forwarded = new HashSet<>();
         Set<InetAddress> blocked = new HashSet<>();
@@ -202,6 +227,9 @@ public final class NatPlane implements DataPlane {
             Optional<String> problem = obstacle(address, rules.backendsInUse(address), host);
             problem.ifPresent(problems::add);
             (problem.isPresent() ? blocked : forwarded).add(address.address());
+        }
+        if (!keeperFailure.isEmpty()) {
+            problems.add(keeperFailure);
         }
         return new PlaneStatus(List.of(rules.table()), forwarded, blocked, List.copyOf(problems), false);
     }

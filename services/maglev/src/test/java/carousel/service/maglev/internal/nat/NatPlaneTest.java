@@ -154,6 +154,7 @@ class NatPlaneTest {
         test.restoresRulesThatAnotherProgramChanged();
         test.affinityOutlastsAChangeOfThePool();
         test.snatHidesTheClient();
+        test.connectionsSurviveAFlushOfTheRuleset();
         test.plane.stop(test.state);
         assertEquals("", run("nft", "list", "ruleset"));
         backends.destroy();
@@ -276,7 +277,9 @@ class NatPlaneTest {
             before.add(backendOf("idle" + i, "tcp"));
         }
         Netfilter.deleteConnections(connection -> true);
-        new NatPlane(pool -> false, () -> 0).install(state);
+        try (NatPlane other = new NatPlane(pool -> false, () -> 0)) {
+            other.install(state);
+        }
         for (int i = 0; i < 10; i++) {
             assertEquals(before.get(i), backendOf("idle" + i, "tcp"));
         }
@@ -319,5 +322,23 @@ class NatPlaneTest {
         assertFalse(install(Backend.State.UP, Backend.State.DOWN).forwarded().isEmpty());
         assertEquals(Set.of(FIRST + " 10.77.2.1"), responsesOfNewFlows("tcp", States.VIP, CLIENT_ADDRESS));
         assertEquals(Set.of("2001:db8:2::11 2001:db8:2::1"), responsesOfNewFlows("udp", States.VIP6, "2001:db8:1::11"));
+    }
+
+    private void connectionsSurviveAFlushOfTheRuleset() throws Exception {
+        List<String> addresses = List.of(States.VIP + " " + CLIENT_ADDRESS, States.VIP6 + " 2001:db8:1::11");
+        List<String> before = new ArrayList<>();
+        for (String pair : addresses) {
+            requests.println("reload tcp " + pair);
+            before.add(responses.readLine());
+        }
+        assertEquals(List.of(FIRST + " 10.77.2.1", "2001:db8:2::11 2001:db8:2::1"), before);
+        run("nft", "flush ruleset");
+        for (String when : List.of("without the rules", "after their repair")) {
+            for (int i = 0; i < addresses.size(); i++) {
+                requests.println("reload tcp " + addresses.get(i));
+                assertEquals(before.get(i), responses.readLine(), when);
+            }
+            assertEquals(List.of(), plane.reconcile(state).problems());
+        }
     }
 }
