@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal;
 
+import carousel.service.maglev.internal.firewall.ForwardWatch;
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.maglev.DataPlane;
@@ -55,6 +56,7 @@ public final class MaglevComponent {
     private final MaglevService service = new MaglevService(installer, ForkJoinPool.commonPool());
     private final NetworkEvents events = new NetworkEvents(installer::requestReconcile);
     private final TunPlane tun = new TunPlane(System::nanoTime);
+    private final NatPlane nat = new NatPlane(installer::usesSnat, System::nanoTime);
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<DataPlane> plane;
     private final ServiceRegistration<DataPlane> natPlane;
@@ -62,9 +64,10 @@ public final class MaglevComponent {
     @Activate
     public MaglevComponent(BundleContext bundle) {
         installer.addStep(events);
+        installer.setFirewall(new ForwardWatch(tun::inject, tun::isLocal, System::nanoTime));
         plane = bundle.registerService(
                 DataPlane.class, tun, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_RANKING, TUN_RANKING)));
-        natPlane = bundle.registerService(DataPlane.class, new NatPlane(installer::usesSnat, System::nanoTime), null);
+        natPlane = bundle.registerService(DataPlane.class, nat, null);
         registration = bundle.registerService(ClusterService.class, service, null);
     }
 
@@ -86,6 +89,7 @@ public final class MaglevComponent {
         natPlane.unregister();
         plane.unregister();
         tun.close();
+        nat.close();
     }
 
     Installer installer() {

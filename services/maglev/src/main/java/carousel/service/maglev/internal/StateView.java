@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal;
 
+import carousel.service.maglev.internal.firewall.Evidence;
+import java.net.InetAddress;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.BalancerStatus;
@@ -71,10 +73,19 @@ final class StateView {
                     address.name(),
                     address.pool(),
                     counters.getOrDefault("vip." + address.name() + ".packets", 0L),
-                    text(readiness.of(address.address()).level())
+                    level(address)
                             + announcement(address).map(known -> ", " + known).orElse(""));
         }
         return addresses;
+    }
+
+    private boolean isFiltered(VirtualAddress service) {
+        return readiness.firewall(service.address()) != Evidence.NONE;
+    }
+
+    private String level(VirtualAddress service) {
+        InetAddress address = service.address();
+        return text(isFiltered(service) ? readiness.firewall(address) : readiness.of(address).level());
     }
 
     private TextTable backendTable() {
@@ -195,7 +206,7 @@ final class StateView {
                 protocol(address),
                 address.port(),
                 address.pool(),
-                readiness.of(address.address()).level() == AddressReadiness.Level.READY,
+                readiness.of(address.address()).level() == AddressReadiness.Level.READY && !isFiltered(address),
                 counters.getOrDefault("vip." + address.name() + ".packets", 0L));
     }
 
@@ -234,8 +245,8 @@ final class StateView {
             one.put("port", address.port());
             one.put("pool", address.pool());
             AddressReadiness.Status status = readiness.of(address.address());
-            one.put("readiness", text(status.level()));
-            one.put("reason", status.reason());
+            one.put("readiness", level(address));
+            one.put("reason", isFiltered(address) ? "The host's firewall drops packets." : status.reason());
             Announcement announcement = condition.announcements().get(address.address());
             one.put("announcement", announcement == null ? "none" : text(announcement));
             addresses.add(one);

@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.nat;
 
+import java.util.HashSet;
+import java.util.Set;
 import carousel.service.maglev.internal.host.LibC;
 import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.host.Netlink.Subsystem;
@@ -19,17 +21,22 @@ import java.util.function.Predicate;
  * The netlink requests to netfilter that are too frequent for a child process, or that {@code nft} does not offer. The
  * numbers are those of the kernel's headers {@code nf_tables.h} and {@code nfnetlink_conntrack.h}.
  */
-final class Netfilter {
+public final class Netfilter {
     private static final int FAMILY_HEADER_BYTES = 4;
     private static final int ATTRIBUTE_HEADER_BYTES = 4;
     private static final int NESTED = 0x8000;
 
     private static final int GET_CONNECTION = 0x101;
     private static final int DELETE_CONNECTION = 0x102;
+    private static final int GET_CHAIN = 0xa04;
     private static final int GET_GENERATION = 0xa10;
     private static final int GET_OBJECT = 0xa13;
 
     private static final int GENERATION_ID = 1;
+    private static final int CHAIN_TABLE = 1;
+    private static final int CHAIN_HOOK = 4;
+    private static final int HOOK_NUMBER = 1;
+    private static final int FORWARD = 2;
     private static final int OBJECT_TABLE = 1;
     private static final int OBJECT_NAME = 2;
     private static final int OBJECT_DATA = 4;
@@ -47,7 +54,7 @@ final class Netfilter {
     private static final int SOURCE_PORT = 2;
     private static final int DESTINATION_PORT = 3;
 
-    record Counter(long packets, long bytes) {}
+    public record Counter(long packets, long bytes) {}
 
     /**
      * An entry of the kernel's connection tracking. Ports are 0 if the protocol has none.
@@ -64,7 +71,7 @@ final class Netfilter {
     private Netfilter() {}
 
     /** Returns a number that changes whenever any program changes any table. */
-    static int generation() throws IOException {
+    public static int generation() throws IOException {
         int[] generation = new int[1];
         try (Netlink socket = Netlink.open(Subsystem.NETFILTER)) {
             exchange(socket, GET_GENERATION, Netlink.ACKNOWLEDGE, body(0, new byte[0]), (family, attributes) -> {
@@ -74,8 +81,22 @@ final class Netfilter {
         return generation[0];
     }
 
+    /** Returns the names of the tables that have a chain on the forward hook. */
+    public static Set<String> forwardingTables() throws IOException {
+        Set<String> tables = new HashSet<>();
+        try (Netlink socket = Netlink.open(Subsystem.NETFILTER)) {
+            exchange(socket, GET_CHAIN, Netlink.DUMP, body(0, new byte[0]), (family, attributes) -> {
+                ByteBuffer hook = attribute(attribute(attributes, CHAIN_HOOK), HOOK_NUMBER);
+                if (hook.remaining() == Integer.BYTES && hook.getInt() == FORWARD) {
+                    tables.add(text(attribute(attributes, CHAIN_TABLE)));
+                }
+            });
+        }
+        return tables;
+    }
+
     /** Returns the named counters of a table. */
-    static Map<String, Counter> counters(String table) throws IOException {
+    public static Map<String, Counter> counters(String table) throws IOException {
         Map<String, Counter> counters = new HashMap<>();
         try (Netlink socket = Netlink.open(Subsystem.NETFILTER)) {
             exchange(socket, GET_OBJECT, Netlink.DUMP, body(0, new byte[0]), (family, attributes) -> {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Runs the program {@code nft}. */
-final class Nft {
+public final class Nft {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_ERROR_LENGTH = 200;
 
@@ -21,7 +21,7 @@ final class Nft {
      *
      * @throws IOException with the cause and the remedy
      */
-    static String run(String script) throws IOException {
+    public static String run(String script) throws IOException {
         Path input = Files.createTempFile("carousel", ".nft");
         try {
             Files.writeString(input, script);

@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.plane;
 
+import java.nio.ByteBuffer;
 import carousel.service.maglev.internal.host.LibC;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
@@ -115,6 +116,16 @@ public final class TunDevice implements AutoCloseable {
     /** Writes a packet for the kernel to route. Returns false if the kernel rejects it. */
     public boolean write(long address, int length) {
         return calls.write(address, length);
+    }
+
+    /** Writes a packet from any thread, unless the device is closed. */
+    synchronized void inject(ByteBuffer packet) {
+        if (!isClosed) {
+            try (Memory copy = new Memory(packet.remaining())) {
+                copy.getByteBuffer(0, packet.remaining()).put(packet.duplicate());
+                LibC.write(descriptor, address(copy), packet.remaining());
+            }
+        }
     }
 
     /** Blocks until a packet arrives, {@link #wake} is called, or the timeout expires. */

@@ -108,6 +108,10 @@ final class TunLoop implements PacketSender {
         return count(direct.send(nextHop, nativeAddress(bytes, start, end), end - start));
     }
 
+    void inject(ByteBuffer packet) {
+        device.inject(packet);
+    }
+
     /** Returns the memory address of a packet, after copying it off the heap if necessary. */
     private long nativeAddress(ByteBuffer bytes, int start, int end) {
         if (bytes.isDirect()) {

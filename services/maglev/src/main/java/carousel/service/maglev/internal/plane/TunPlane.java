@@ -205,6 +205,13 @@ public final class TunPlane implements DataPlane, FlowKeeper, AutoCloseable {
         return counters;
     }
 
+    /** Passes a packet to the kernel as if the device had received it. Does nothing while there is no device. */
+    public synchronized void inject(ByteBuffer packet) {
+        if (loop != null) {
+            loop.inject(packet);
+        }
+    }
+
     @Override
     public Verdict trace(ByteBuffer packet) {
         return forwarder.trace(packet, nanoTime.getAsLong());

@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.reconcile;
 
+import carousel.service.maglev.internal.firewall.Evidence;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.ForwardingState;
@@ -49,6 +50,7 @@ public final class AddressReadiness {
     private final ForwardingState state;
     private final MaglevSettings configuration;
     private final Map<String, HealthFinding> findings;
+    private final Map<InetAddress, Evidence> firewall;
     private final Map<InetAddress, Status> addresses = new LinkedHashMap<>();
 
     AddressReadiness(
@@ -56,6 +58,16 @@ public final class AddressReadiness {
             MaglevSettings configuration,
             Map<String, HealthFinding> findings,
             Collection<PlaneStatus> planes) {
+        this(state, configuration, findings, planes, Map.of());
+    }
+
+    AddressReadiness(
+            ForwardingState state,
+            MaglevSettings configuration,
+            Map<String, HealthFinding> findings,
+            Collection<PlaneStatus> planes,
+            Map<InetAddress, Evidence> firewall) {
+        this.firewall = firewall;
         this.state = state;
         this.configuration = configuration;
         this.findings = findings;
@@ -137,6 +149,31 @@ public final class AddressReadiness {
     /** Returns the readiness of an address. An address that this node does not balance is blocked. */
     public Status of(InetAddress address) {
         return addresses.getOrDefault(address, Status.blocked("This node does not balance the address."));
+    }
+
+    /** Returns what suggests that the firewall drops the packets of an address that is otherwise ready. */
+    public Evidence firewall(InetAddress address) {
+        return of(address).level() == Level.READY ? firewall.getOrDefault(address, Evidence.NONE) : Evidence.NONE;
+    }
+
+    /**
+     * Returns whether this node should own an address only if no other node can. The evidence against a firewall can be
+     * wrong, so it must never leave an address without an owner. Neither must a failure of the balancer, if the host
+     * serves other ports of the address.
+     */
+    public boolean isLastResort(InetAddress address) {
+        return firewall(address) != Evidence.NONE || servesOnlyOtherPorts(address);
+    }
+
+    /** Returns whether this node can own a floating address. It differs from {@link #of} as {@link #isLastResort} says. */
+    public Status forOwner(InetAddress address) {
+        return servesOnlyOtherPorts(address) ? Status.READY : of(address);
+    }
+
+    private boolean servesOnlyOtherPorts(InetAddress address) {
+        return of(address).level() == Level.BLOCKED
+                && state.addresses().stream()
+                        .anyMatch(service -> service.otherPortsLocal() && service.address().equals(address));
     }
 
     /** Returns the readiness of all addresses that this node balances. */

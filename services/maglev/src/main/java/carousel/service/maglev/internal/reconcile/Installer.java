@@ -1,5 +1,9 @@
 package carousel.service.maglev.internal.reconcile;
 
+import carousel.service.maglev.internal.firewall.Evidence;
+import java.net.InetAddress;
+import java.util.HashMap;
+import carousel.service.maglev.internal.firewall.ForwardWatch;
 import java.util.Set;
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.ForwardingState;
@@ -52,6 +56,7 @@ public final class Installer {
     private final AtomicBoolean isPassScheduled = new AtomicBoolean();
     private volatile Map<String, HealthFinding> findings = Map.of();
     private volatile Placement placement = Placement.NONE;
+    private volatile @Nullable ForwardWatch firewall;
 
     // Written only by the installer thread.
 
@@ -71,6 +76,11 @@ public final class Installer {
 
     public RouteAnnouncer announcer() {
         return announcer;
+    }
+
+    /** Makes every later pass check the host's firewall. */
+    public void setFirewall(ForwardWatch watch) {
+        firewall = watch;
     }
 
     /** Adds a step to every later pass. */
@@ -132,9 +142,10 @@ public final class Installer {
             return;
         }
         Map<String, PlaneStatus> statuses = planes.reconcile(now.state());
-        AddressReadiness readiness =
-                new AddressReadiness(now.state(), now.configuration(), findings, statuses.values());
         List<Problem> problems = new ArrayList<>();
+        Map<InetAddress, Evidence> filtered = checkFirewall(now.state(), statuses, problems);
+        AddressReadiness readiness =
+                new AddressReadiness(now.state(), now.configuration(), findings, statuses.values(), filtered);
         statuses.forEach((name, status) -> status.problems().forEach(text -> problems.add(new Problem(name, text))));
         problems.addAll(readiness.problems());
         if (now.state().settings().persistent() && !now.state().addresses().isEmpty() && !planes.outliveNode()) {
@@ -145,6 +156,18 @@ public final class Installer {
         pools = factory == null ? Map.of() : factory.reports();
         condition = new NodeCondition(readiness, statuses, List.copyOf(problems), announcer.announcements(), now.inputs().standby());
         logChanges(before == null ? List.of() : before.problems(), problems);
+    }
+
+    /** Reports the firewall's problems, and returns the evidence for the addresses that depend on the forward hook. */
+    private Map<InetAddress, Evidence> checkFirewall(
+            ForwardingState state, Map<String, PlaneStatus> statuses, List<Problem> problems) {
+        ForwardWatch watch = firewall;
+        ForwardWatch.Findings found = watch == null ? ForwardWatch.Findings.NONE : watch.check(state);
+        found.problems().forEach(text -> problems.add(new Problem("firewall", text)));
+        Map<InetAddress, Evidence> evidence = new HashMap<>(found.addresses());
+        // The XDP program sends almost all packets before the hook sees them.
+        evidence.keySet().removeAll(statuses.getOrDefault("xdp", PlaneStatus.IDLE).forwarded());
+        return evidence;
     }
 
     private @Nullable Desired newestDesired() {
@@ -271,6 +294,10 @@ public final class Installer {
             }
             if (!state.settings().persistent()) {
                 planes.stop(state);
+            }
+            ForwardWatch watch = firewall;
+            if (watch != null) {
+                watch.stop();
             }
         });
     }
