@@ -4,7 +4,7 @@ import carousel.service.maglev.internal.firewall.ForwardWatch;
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.maglev.DataPlane;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.api.quorum.Quorum;
 import carousel.api.sam.Sam;
 import carousel.api.service.ClusterService;
@@ -17,8 +17,6 @@ import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -53,7 +51,7 @@ public final class MaglevComponent {
     private final ExecutorService hookThread = thread("maglev-hook");
     private final Installer installer =
             new Installer(thread, new RouteAnnouncer(hookThread, System::nanoTime, HOOK_TIMEOUT));
-    private final MaglevService service = new MaglevService(installer, ForkJoinPool.commonPool());
+    private final MaglevService service = new MaglevService(installer, ThreadPools.shared());
     private final NetworkEvents events = new NetworkEvents(installer::requestReconcile);
     private final TunPlane tun = new TunPlane(System::nanoTime);
     private final NatPlane nat = new NatPlane(installer::usesSnat, System::nanoTime);
@@ -72,7 +70,7 @@ public final class MaglevComponent {
     }
 
     private static ExecutorService thread(String name) {
-        return Executors.newSingleThreadExecutor(DaemonThreads.named(name));
+        return ThreadPools.single(name);
     }
 
     /** Withdraws the virtual addresses' routes and stops forwarding; see {@link Installer#stop}. */

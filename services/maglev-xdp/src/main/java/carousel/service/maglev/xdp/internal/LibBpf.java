@@ -24,6 +24,8 @@ final class LibBpf {
         if (!loaded) {
             LibC.load();
             Native.register(LibBpf.class, "libbpf.so.1");
+            // JNA's weak cache of options refers to its own key, which would keep this bundle's classes forever.
+            Native.getLibraryOptions(LibBpf.class).values().remove(LibBpf.class);
             libbpf_set_print(null); // otherwise libbpf also prints each error to standard error
             loaded = true;
         }

@@ -32,6 +32,8 @@ final class LibC {
                 throw new UnsatisfiedLinkError("XDP requires 64-bit Linux");
             }
             Native.register(LibC.class, NativeLibrary.getProcess());
+            // JNA's weak cache of options refers to its own key, which would keep this bundle's classes forever.
+            Native.getLibraryOptions(LibC.class).values().remove(LibC.class);
             loaded = true;
         }
     }

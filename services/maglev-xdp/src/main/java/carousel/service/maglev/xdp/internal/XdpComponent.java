@@ -2,9 +2,10 @@ package carousel.service.maglev.xdp.internal;
 
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.FlowKeeper;
+import carousel.api.process.ThreadPools;
 import java.util.Map;
-import java.util.Timer;
-import java.util.TimerTask;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
@@ -16,6 +17,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.LoggerFactory;
 
 /**
  * Registers the XDP data plane. If the kernel rejects the program, the plane reports why and the user-space plane
@@ -31,7 +33,7 @@ public final class XdpComponent {
 
     private static final long SWEEP_INTERVAL_MILLIS = 600_000;
 
-    private final Timer timer = new Timer("maglev-xdp", true);
+    private final ScheduledExecutorService timer = ThreadPools.timer("maglev-xdp");
     private final XdpPlane plane = new XdpPlane(
             Pins.FILE_SYSTEM, System::nanoTime, Runtime.getRuntime().availableProcessors());
     private final ServiceRegistration<DataPlane> registration;
@@ -40,15 +42,8 @@ public final class XdpComponent {
     public XdpComponent(BundleContext context) {
         registration = context.registerService(
                 DataPlane.class, plane, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_RANKING, RANKING)));
-        timer.schedule(
-                new TimerTask() {
-                    @Override
-                    public void run() {
-                        plane.sweep();
-                    }
-                },
-                SWEEP_INTERVAL_MILLIS,
-                SWEEP_INTERVAL_MILLIS);
+        var unused = timer.scheduleWithFixedDelay(
+                this::sweep, SWEEP_INTERVAL_MILLIS, SWEEP_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Shares the flows with the user-space data plane, which takes the packets that the XDP program passes on. */
@@ -69,7 +64,15 @@ public final class XdpComponent {
     @Deactivate
     void deactivate() {
         registration.unregister();
-        timer.cancel();
+        timer.shutdown();
         plane.close();
+    }
+
+    private void sweep() {
+        try {
+            plane.sweep();
+        } catch (RuntimeException e) {
+            LoggerFactory.getLogger("MAGLEV").warn("Removing expired connections failed", e);
+        }
     }
 }

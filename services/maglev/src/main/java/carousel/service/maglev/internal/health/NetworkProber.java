@@ -4,7 +4,7 @@ import carousel.text.process.Program;
 import java.util.stream.Collectors;
 import java.util.Set;
 import carousel.api.config.AddressText;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.service.maglev.internal.host.HostAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -52,7 +51,7 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
     private final Selector selector;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ExecutorService blocking =
-            Executors.newFixedThreadPool(MAX_BLOCKING_CHECKS, DaemonThreads.named("maglev-check"));
+            ThreadPools.upTo(MAX_BLOCKING_CHECKS, "maglev-check", Duration.ofMinutes(1));
     private volatile boolean closed;
 
     // Confined to the selector thread.
@@ -76,7 +75,7 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
         this.loop = loop;
         this.commands = commands;
         selector = Selector.open();
-        DaemonThreads.start("maglev-health", this::run);
+        ThreadPools.startWhenPossible("maglev-health", this::run);
     }
 
     @Override
@@ -203,9 +202,6 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
             return CompletableFuture.supplyAsync(check, blocking);
         } catch (RejectedExecutionException stopped) {
             return new CompletableFuture<>();
-        } catch (OutOfMemoryError noThread) {
-            return CompletableFuture.completedFuture(
-                    CheckResult.unavailable("no thread could be started: " + noThread.getMessage()));
         }
     }
 

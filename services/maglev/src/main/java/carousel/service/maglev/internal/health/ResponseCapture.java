@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.health;
 
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.service.maglev.internal.health.PathPackets.Packet;
 import carousel.service.maglev.internal.host.NativeSocket;
 import carousel.service.maglev.internal.host.SocketFilter;
@@ -54,7 +54,7 @@ final class ResponseCapture implements AutoCloseable {
             throw e;
         }
         socket.enlargeReceiveBuffer(BUFFER_BYTES);
-        DaemonThreads.start("maglev-responses", this::run);
+        ThreadPools.startWhenPossible("maglev-responses", this::run);
     }
 
     /** Adds a pair of addresses to the kernel's filter. Use on one thread only. */

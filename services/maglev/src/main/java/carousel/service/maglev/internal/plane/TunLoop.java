@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.plane;
 
+import carousel.api.process.DaemonThreads;
 import carousel.service.maglev.internal.packet.Forwarder;
 import carousel.service.maglev.internal.packet.PacketBatch;
 import carousel.service.maglev.internal.packet.PacketSender;
@@ -24,7 +25,7 @@ final class TunLoop implements PacketSender {
     private final TunDevice device;
     private final Forwarder forwarder;
     private final LongSupplier nanoTime;
-    private final Thread thread = new Thread(this::run, "maglev-tun");
+    private final Thread thread = DaemonThreads.create("maglev-tun", this::run);
 
     /** Packets are read into this batch, encapsulated in place and written from it. */
     private final PacketBatch batch = new PacketBatch();
@@ -58,7 +59,6 @@ final class TunLoop implements PacketSender {
     /** Starts to read the device, unless that has been done before. Until then, the kernel queues the packets. */
     void start() {
         if (thread.getState() == Thread.State.NEW) {
-            thread.setDaemon(true);
             thread.start();
         }
     }
