@@ -1,11 +1,10 @@
 package carousel.service.maglev.internal.health;
 
-import carousel.text.process.Program;
-import java.util.stream.Collectors;
-import java.util.Set;
 import carousel.api.config.AddressText;
 import carousel.api.process.ThreadPools;
 import carousel.service.maglev.internal.host.HostAddresses;
+import carousel.text.process.CommandArguments;
+import carousel.text.process.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +70,7 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
      * Starts the selector thread.
      *
      * @param loop delivers the results
-     * @param commands returns the command line for the name of a check, or an empty string; must be thread-safe
+     * @param commands returns the value of a key below {@code maglev.command}, or an empty string; must be thread-safe
      */
     public NetworkProber(Executor loop, Function<String, String> commands) throws IOException {
         this.loop = loop;
@@ -218,7 +219,8 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
     private CheckResult runCommand(Probe probe) {
         Check check = probe.check();
         String line = commands.apply(check.name()).strip();
-        if (line.isEmpty()) {
+        String quoted = commands.apply(check.name() + ".quoted").strip();
+        if (line.isEmpty() && quoted.isEmpty()) {
             // Leaving the key out is a way to keep a floating address away from a node.
             String remedy = "set maglev.command." + check.name() + " in this node's corosync.conf";
             return probe.isVotedOn() ? CheckResult.unavailable(remedy) : CheckResult.failed(remedy);
@@ -231,7 +233,8 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
                                 ? ""
                                 : AddressText.of(probe.paths().get(0).address()));
         try {
-            Program.Verdict verdict = Program.of(List.of(line.split("\\s+", -1)))
+            Program.Verdict verdict = Program.of(
+                            line.isEmpty() ? CommandArguments.split(quoted) : List.of(line.split("\\s+", -1)))
                     .environment(environment)
                     .discardOutput()
                     .check(Duration.ofMillis(check.timeoutMillis()));
@@ -240,6 +243,8 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
                 case FAILED -> CheckResult.failed("the command " + verdict.reason());
                 case NOT_RUN -> CheckResult.unavailable("the command " + verdict.reason());
             };
+        } catch (IllegalArgumentException e) {
+            return CheckResult.unavailable("in maglev.command." + check.name() + ".quoted, " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return CheckResult.unavailable("the node is stopping");
