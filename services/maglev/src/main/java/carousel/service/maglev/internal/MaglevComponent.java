@@ -1,6 +1,5 @@
 package carousel.service.maglev.internal;
 
-import carousel.service.maglev.internal.firewall.ForwardWatch;
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.maglev.DataPlane;
@@ -9,6 +8,7 @@ import carousel.api.quorum.Quorum;
 import carousel.api.sam.Sam;
 import carousel.api.service.ClusterService;
 import carousel.service.maglev.internal.control.MaglevService;
+import carousel.service.maglev.internal.firewall.ForwardWatch;
 import carousel.service.maglev.internal.nat.NatPlane;
 import carousel.service.maglev.internal.plane.TunPlane;
 import carousel.service.maglev.internal.reconcile.Installer;

@@ -1,7 +1,5 @@
 package carousel.service.maglev.internal;
 
-import carousel.service.maglev.internal.firewall.Evidence;
-import java.net.InetAddress;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.BalancerStatus;
@@ -10,12 +8,14 @@ import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.control.MaglevService.Report;
+import carousel.service.maglev.internal.firewall.Evidence;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.HealthFinding;
 import carousel.service.maglev.internal.reconcile.NodeCondition;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer.Announcement;
 import carousel.text.Printable;
 import carousel.text.TextTable;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,7 +85,10 @@ final class StateView {
 
     private String level(VirtualAddress service) {
         InetAddress address = service.address();
-        return text(isFiltered(service) ? readiness.firewall(address) : readiness.of(address).level());
+        return text(
+                isFiltered(service)
+                        ? readiness.firewall(address)
+                        : readiness.of(address).level());
     }
 
     private TextTable backendTable() {

@@ -374,7 +374,10 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
             case LibC.EINVAL, LibC.ENOSYS -> "It requires Linux 6.1 or newer with BPF support.";
             default -> "Packets are forwarded in user space instead.";
         };
-        return new IOException("The kernel rejected the XDP program: " + e.getMessage() + ". " + remedy + " The kernel is Linux " + System.getProperty("os.version") + ".", e);
+        return new IOException(
+                "The kernel rejected the XDP program: " + e.getMessage() + ". " + remedy + " The kernel is Linux "
+                        + System.getProperty("os.version") + ".",
+                e);
     }
 
     @Override

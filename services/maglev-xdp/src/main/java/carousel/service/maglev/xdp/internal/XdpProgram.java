@@ -1,6 +1,5 @@
 package carousel.service.maglev.xdp.internal;
 
-import java.util.Optional;
 import carousel.api.os.SystemCallException;
 import com.sun.jna.Memory;
 import com.sun.jna.Pointer;
@@ -13,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The load balancer's XDP program and its BPF maps, loaded into the kernel. */
@@ -53,7 +53,8 @@ final class XdpProgram implements AutoCloseable {
     }
 
     /** Loads the program from the content of an object file. */
-    XdpProgram(byte[] elf, int buckets, int slots, @Nullable Path pins, @Nullable XdpProgram before) throws IOException {
+    XdpProgram(byte[] elf, int buckets, int slots, @Nullable Path pins, @Nullable XdpProgram before)
+            throws IOException {
         this.buckets = buckets;
         Memory bytes = Structs.of(elf);
         Memory name = Structs.of("maglev");
@@ -98,7 +99,8 @@ final class XdpProgram implements AutoCloseable {
             }
             throw new IOException(
                     "The verifier of Linux " + System.getProperty("os.version") + " rejected the XDP program: "
-                            + reason.get() + ". Packets are forwarded in user space instead. The program needs Linux 6.1"
+                            + reason.get()
+                            + ". Packets are forwarded in user space instead. The program needs Linux 6.1"
                             + " or newer, and without root the capability CAP_PERFMON.",
                     e);
         }

@@ -1,10 +1,10 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.VirtualAddress;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.Backend.State;
+import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.FlowKey;
 import carousel.service.maglev.internal.plane.MemoryPlane;
 import java.io.IOException;
@@ -92,10 +92,24 @@ class DirectRoutingTest {
 
     @Test
     void passesOtherPortsOnlyIfTheyBelongToTheHost() throws IOException {
-        assertEquals(TestRun.DROP, kernel.run(Packets.udp("10.9.1.5", 1000, States.WEB, 123, 10)).action());
+        assertEquals(
+                TestRun.DROP,
+                kernel.run(Packets.udp("10.9.1.5", 1000, States.WEB, 123, 10)).action());
         kernel.install(states.address(new VirtualAddress(
-                        "web", Packets.address(States.WEB), 6, 80, "all", FlowKey.FIVE_TUPLE, true, true, VirtualAddress.Echo.FORWARD, null, true))
+                        "web",
+                        Packets.address(States.WEB),
+                        6,
+                        80,
+                        "all",
+                        FlowKey.FIVE_TUPLE,
+                        true,
+                        true,
+                        VirtualAddress.Echo.FORWARD,
+                        null,
+                        true))
                 .build());
-        assertEquals(TestRun.PASS, kernel.run(Packets.udp("10.9.1.5", 1000, States.WEB, 123, 10)).action());
+        assertEquals(
+                TestRun.PASS,
+                kernel.run(Packets.udp("10.9.1.5", 1000, States.WEB, 123, 10)).action());
     }
 }

@@ -15,8 +15,9 @@ class XdpProgramTest {
         byte[] object = new String(XdpProgram.read(), StandardCharsets.ISO_8859_1)
                 .replace("Dual BSD/GPL", "Not the same")
                 .getBytes(StandardCharsets.ISO_8859_1);
-        String message = String.valueOf(assertThrows(IOException.class, () -> new XdpProgram(object, 128, 1024, null, null))
-                .getMessage());
+        String message =
+                String.valueOf(assertThrows(IOException.class, () -> new XdpProgram(object, 128, 1024, null, null))
+                        .getMessage());
         assertTrue(
                 message.startsWith("The verifier of Linux " + System.getProperty("os.version")
                         + " rejected the XDP program: cannot call GPL-restricted function"),

@@ -1,10 +1,10 @@
 package carousel.service.maglev.internal.agreement;
 
-import java.util.List;
 import carousel.api.cpg.GroupMember;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -60,8 +60,9 @@ final class HealthVotes {
      * @param probes the names of all probes of backends
      */
     HealthResults voteFor(HealthResults own, Collection<String> probes) {
-        List<HealthResults> credible =
-                results.values().stream().filter(vote -> !isCutOff(vote, probes)).toList();
+        List<HealthResults> credible = results.values().stream()
+                .filter(vote -> !isCutOff(vote, probes))
+                .toList();
         Set<String> dead = new HashSet<>(own.dead());
         for (String probe : probes) {
             VoteWeight most = credible.stream()

@@ -1,6 +1,5 @@
 package carousel.service.maglev.internal.agreement;
 
-import carousel.service.maglev.internal.config.ConfiguredProbes;
 import carousel.api.cpg.GroupMember;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Change;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Health;
@@ -9,6 +8,7 @@ import carousel.service.maglev.internal.agreement.BalancerMessages.Settle;
 import carousel.service.maglev.internal.agreement.BalancerMessages.State;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Steps;
 import carousel.service.maglev.internal.config.ConfigurationParser;
+import carousel.service.maglev.internal.config.ConfiguredProbes;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import java.nio.ByteBuffer;

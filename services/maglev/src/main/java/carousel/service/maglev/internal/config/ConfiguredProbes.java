@@ -1,7 +1,5 @@
 package carousel.service.maglev.internal.config;
 
-import java.util.HashSet;
-import java.util.Set;
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
@@ -12,9 +10,11 @@ import carousel.service.maglev.internal.health.ServicePath;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -56,7 +56,8 @@ public final class ConfiguredProbes {
     }
 
     static Probe ofFloating(String floating, Check check, InetAddress address) {
-        return new Probe(Probe.FLOATING_PREFIX + floating + "/" + Probe.name(check, address), check, address, List.of());
+        return new Probe(
+                Probe.FLOATING_PREFIX + floating + "/" + Probe.name(check, address), check, address, List.of());
     }
 
     /**

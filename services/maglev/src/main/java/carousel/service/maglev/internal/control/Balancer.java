@@ -1,10 +1,9 @@
 package carousel.service.maglev.internal.control;
 
-import carousel.api.config.NodeConfiguration;
-import java.util.Set;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
+import carousel.api.config.NodeConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupMember;
@@ -40,6 +39,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,9 @@
 package carousel.service.maglev.internal.control;
 
-import carousel.service.maglev.internal.agreement.VoteWeight;
-import java.util.stream.Collectors;
-import java.net.InetAddress;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.agreement.HealthResults;
+import carousel.service.maglev.internal.agreement.VoteWeight;
 import carousel.service.maglev.internal.config.ConfiguredProbes;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
@@ -15,6 +13,7 @@ import carousel.service.maglev.internal.health.Check;
 import carousel.service.maglev.internal.health.CheckResult;
 import carousel.service.maglev.internal.health.Probe;
 import carousel.service.maglev.internal.reconcile.HealthFinding;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,8 @@
 package carousel.service.maglev.internal.control;
 
-import carousel.api.config.NodeConfiguration;
 import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.cpg.Cpg;
 import carousel.api.quorum.Quorum;

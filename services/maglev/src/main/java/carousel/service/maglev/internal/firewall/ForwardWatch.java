@@ -161,7 +161,10 @@ public final class ForwardWatch {
         }
         if (hasFirewall) {
             countClients(wanted, probedNanos); // A probe's new result must outweigh the packets that came before it.
-            probe(wanted, Passage::probes, (passage, isDropped) -> recordOf(passage).probed(isDropped));
+            probe(
+                    wanted,
+                    Passage::probes,
+                    (passage, isDropped) -> recordOf(passage).probed(isDropped));
             dropsInvalid.clear();
             probe(wanted, Passage::invalidProbes, (passage, isDropped) -> {
                 if (isDropped && !recordOf(passage).isProbeDropped()) {

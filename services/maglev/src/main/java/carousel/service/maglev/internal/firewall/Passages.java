@@ -66,7 +66,9 @@ final class Passages {
         if (pool.isTranslated()) {
             String connection = " ct status dnat ct original " + destination + protocol
                     + (hasPort ? " ct original proto-dst " + service.port() : "");
-            String problem = DROPS + packets + ALLOW
+            String problem = DROPS
+                    + packets
+                    + ALLOW
                     + Remedies.allowTranslated(address, pool.backends().get(0).address());
             for (String direction : List.of("ct direction original", "ct direction reply")) {
                 passages.add(new Passage(direction + connection, Set.of(address), List.of(), List.of(), problem, ""));
@@ -75,8 +77,8 @@ final class Passages {
         }
         int probed = service.protocol() == 0 ? Protocol.TCP : service.protocol();
         int port = hasPort ? service.port() : ANY_PORT;
-        boolean isOneWay =
-                probed == Protocol.TCP && !pool.backends().stream().map(Backend::address).allMatch(isLocal);
+        boolean isOneWay = probed == Protocol.TCP
+                && !pool.backends().stream().map(Backend::address).allMatch(isLocal);
         // The probes come from the virtual address, because no other source passes a reverse path filter on the device.
         passages.add(new Passage(
                 destination + protocol + (hasPort ? " th dport " + port : ""),
@@ -101,7 +103,12 @@ final class Passages {
                     .findFirst()
                     .ifPresent(backend -> {
                         addresses.add(service.address());
-                        probes.add(probe(source, backend.address(), protocol(service, backend), state.settings().guePort(), 0));
+                        probes.add(probe(
+                                source,
+                                backend.address(),
+                                protocol(service, backend),
+                                state.settings().guePort(),
+                                0));
                     });
         }
         if (!addresses.isEmpty()) {

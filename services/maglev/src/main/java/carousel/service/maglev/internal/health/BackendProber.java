@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.health;
 
-import java.util.Set;
 import java.net.InetAddress;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Runs health checks. */

@@ -84,7 +84,7 @@ public final class Netlink implements AutoCloseable {
     private static final int REQUEST = 1;
     private static final int INTERRUPTED = 0x10;
     private static final int REPLACE = 0x100;
-    
+
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int MAX_DUMP_ATTEMPTS = 10;
 

@@ -1,9 +1,9 @@
 package carousel.service.maglev.internal.nat;
 
-import java.io.ByteArrayOutputStream;
 import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.host.Netlink.Request;
 import carousel.service.maglev.internal.host.NetlinkMessage;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

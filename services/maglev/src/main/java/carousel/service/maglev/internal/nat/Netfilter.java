@@ -1,7 +1,5 @@
 package carousel.service.maglev.internal.nat;
 
-import java.util.HashSet;
-import java.util.Set;
 import carousel.service.maglev.internal.host.LibC;
 import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.host.Netlink.Subsystem;
@@ -13,8 +11,10 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**

@@ -301,9 +301,8 @@ final class Ruleset {
     /** Keeps the host from routing the remaining packets back to the network, unless another plane or the host serves them. */
     private void dropOtherPackets(InetAddress address) {
         boolean isShared = state.addresses().stream()
-                .anyMatch(other ->
-                        other.address().equals(address)
-                                && (other.otherPortsLocal() || !state.poolOf(other).isTranslated()));
+                .anyMatch(other -> other.address().equals(address)
+                        && (other.otherPortsLocal() || !state.poolOf(other).isTranslated()));
         if (!isShared) {
             rule("observe", destination(address) + " drop");
         }

@@ -1,17 +1,17 @@
 package carousel.service.maglev.internal.plane;
 
-import carousel.service.maglev.internal.packet.ip.Protocol;
-import carousel.api.maglev.VirtualAddress;
-import org.jspecify.annotations.Nullable;
-import java.nio.ByteBuffer;
-import java.net.InetAddress;
 import carousel.api.maglev.Backend;
+import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.host.Netlink.Kind;
 import carousel.service.maglev.internal.host.NetlinkMessage;
+import carousel.service.maglev.internal.packet.ip.Protocol;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The routing rules that balance the packets for a virtual address although the host has that address. They come before
@@ -72,8 +72,9 @@ record DivertRules(Netlink netlink, int table) {
         List<Rule> marks = current.stream()
                 .filter(rule -> rule.protocol() == PROTOCOL_OWN && rule.link().isEmpty() && rule.target() == null)
                 .toList();
-        List<Rule> diverting =
-                current.stream().filter(rule -> rule.table() == table || isLocalRest(rule, current)).toList();
+        List<Rule> diverting = current.stream()
+                .filter(rule -> rule.table() == table || isLocalRest(rule, current))
+                .toList();
         if (links.isEmpty()) {
             delete(family, diverting);
             delete(family, isShared ? List.of() : marks); // another node on this host may need them
@@ -97,7 +98,9 @@ record DivertRules(Netlink netlink, int table) {
         }
         // A request for the kernel's rule also matches the other rules for the local table, so those go first.
         delete(family, marks);
-        delete(family, diverting.stream().filter(rule -> rule.table() == LOCAL_TABLE).toList());
+        delete(
+                family,
+                diverting.stream().filter(rule -> rule.table() == LOCAL_TABLE).toList());
         delete(family, kernel);
         delete(family, diverting.stream().filter(rule -> rule.table() == table).toList());
         return true;
@@ -133,7 +136,10 @@ record DivertRules(Netlink netlink, int table) {
     }
 
     private static boolean isKernels(Rule rule) {
-        return rule.table() == LOCAL_TABLE && rule.target() == null && rule.tos() == 0 && rule.link().isEmpty();
+        return rule.table() == LOCAL_TABLE
+                && rule.target() == null
+                && rule.tos() == 0
+                && rule.link().isEmpty();
     }
 
     /** Returns the rules for marked packets. An IPv4 rule compares only the bits of the mark, an IPv6 rule all. */
@@ -161,7 +167,11 @@ record DivertRules(Netlink netlink, int table) {
                         && rule.byteAt(SOURCE_LENGTH) == 0
                         && rule.attribute(FIREWALL_MARK) == null)
                 .map(rule -> new Rule(
-                        rule.byteAt(TOS), rule.text(INPUT_INTERFACE), target(rule), rule.number(TABLE), rule.number(PROTOCOL)))
+                        rule.byteAt(TOS),
+                        rule.text(INPUT_INTERFACE),
+                        target(rule),
+                        rule.number(TABLE),
+                        rule.number(PROTOCOL)))
                 .toList();
     }
 

@@ -1,11 +1,10 @@
 package carousel.service.maglev.internal.plane;
 
-import java.util.stream.Collectors;
-import carousel.api.maglev.VirtualAddress;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Pool;
+import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.host.Netlink.Kind;
 import carousel.service.maglev.internal.host.NetlinkMessage;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -118,7 +118,8 @@ final class HostSetup {
                 .map(VirtualAddress::address)
                 .collect(Collectors.toSet());
         List<VirtualAddress> shared = state.addresses().stream()
-                .filter(address -> open.contains(address.address()) && !state.poolOf(address).isTranslated())
+                .filter(address -> open.contains(address.address())
+                        && !state.poolOf(address).isTranslated())
                 .toList();
         for (Service service : services) {
             InetAddress address = service.address();

@@ -1,8 +1,7 @@
 package carousel.service.maglev.internal.plane;
 
-import java.util.HashSet;
-import carousel.api.maglev.VirtualAddress;
 import carousel.api.config.AddressText;
+import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.host.Netlink.Kind;
 import carousel.service.maglev.internal.host.NetlinkMessage;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package carousel.service.maglev.internal.plane;
 
-import java.nio.ByteBuffer;
 import carousel.service.maglev.internal.host.LibC;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.IntFunction;
 

@@ -1,6 +1,5 @@
 package carousel.service.maglev.internal.reconcile;
 
-import carousel.service.maglev.internal.firewall.Evidence;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.ForwardingState;
@@ -9,6 +8,7 @@ import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
+import carousel.service.maglev.internal.firewall.Evidence;
 import carousel.service.maglev.internal.health.Check;
 import carousel.service.maglev.internal.health.Probe;
 import java.net.InetAddress;
@@ -173,7 +173,8 @@ public final class AddressReadiness {
     private boolean servesOnlyOtherPorts(InetAddress address) {
         return of(address).level() == Level.BLOCKED
                 && state.addresses().stream()
-                        .anyMatch(service -> service.otherPortsLocal() && service.address().equals(address));
+                        .anyMatch(service ->
+                                service.otherPortsLocal() && service.address().equals(address));
     }
 
     /** Returns the readiness of all addresses that this node balances. */
@@ -201,7 +202,9 @@ public final class AddressReadiness {
     private Optional<Problem> unprovenPath(Pool pool) {
         return pool.backends().stream()
                 .flatMap(backend -> finding(pool, backend).stream())
-                .filter(finding -> finding.isRun() && finding.isAlive() && !finding.detail().isEmpty())
+                .filter(finding -> finding.isRun()
+                        && finding.isAlive()
+                        && !finding.detail().isEmpty())
                 .findFirst()
                 .map(finding -> new Problem(
                         "pool " + pool.name(),

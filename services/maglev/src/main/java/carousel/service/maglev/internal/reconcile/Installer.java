@@ -1,18 +1,18 @@
 package carousel.service.maglev.internal.reconcile;
 
-import carousel.service.maglev.internal.firewall.Evidence;
-import java.net.InetAddress;
-import java.util.HashMap;
-import carousel.service.maglev.internal.firewall.ForwardWatch;
-import java.util.Set;
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
 import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.config.MaglevSettings;
+import carousel.service.maglev.internal.firewall.Evidence;
+import carousel.service.maglev.internal.firewall.ForwardWatch;
+import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -154,7 +154,12 @@ public final class Installer {
         steps.forEach(step -> problems.addAll(run(step, readiness)));
         NodeCondition before = condition;
         pools = factory == null ? Map.of() : factory.reports();
-        condition = new NodeCondition(readiness, statuses, List.copyOf(problems), announcer.announcements(), now.inputs().standby());
+        condition = new NodeCondition(
+                readiness,
+                statuses,
+                List.copyOf(problems),
+                announcer.announcements(),
+                now.inputs().standby());
         logChanges(before == null ? List.of() : before.problems(), problems);
     }
 
@@ -166,7 +171,8 @@ public final class Installer {
         found.problems().forEach(text -> problems.add(new Problem("firewall", text)));
         Map<InetAddress, Evidence> evidence = new HashMap<>(found.addresses());
         // The XDP program sends almost all packets before the hook sees them.
-        evidence.keySet().removeAll(statuses.getOrDefault("xdp", PlaneStatus.IDLE).forwarded());
+        evidence.keySet()
+                .removeAll(statuses.getOrDefault("xdp", PlaneStatus.IDLE).forwarded());
         return evidence;
     }
 

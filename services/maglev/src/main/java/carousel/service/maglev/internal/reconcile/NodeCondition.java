@@ -1,10 +1,10 @@
 package carousel.service.maglev.internal.reconcile;
 
-import java.util.Set;
 import carousel.api.maglev.PlaneStatus;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The result of the last pass of the reconcile loop.
@@ -18,4 +18,5 @@ public record NodeCondition(
         AddressReadiness readiness,
         Map<String, PlaneStatus> planes,
         List<Problem> problems,
-        Map<InetAddress, RouteAnnouncer.Announcement> announcements, Set<String> standbyBackends) {}
+        Map<InetAddress, RouteAnnouncer.Announcement> announcements,
+        Set<String> standbyBackends) {}

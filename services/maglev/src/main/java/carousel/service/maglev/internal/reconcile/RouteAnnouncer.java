@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.reconcile;
 
-import carousel.service.maglev.internal.firewall.Evidence;
 import carousel.api.config.AddressText;
+import carousel.service.maglev.internal.firewall.Evidence;
 import carousel.service.maglev.internal.host.Programs;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import carousel.text.log.Futures;
@@ -90,7 +90,10 @@ public final class RouteAnnouncer implements ReconcileStep {
     @Override
     public List<Problem> reconcile(AddressReadiness readiness) {
         Map<InetAddress, Level> levels = new LinkedHashMap<>();
-        readiness.addresses().forEach((address, status) -> levels.put(address, readiness.firewall(address) == Evidence.FILTERED ? Level.BLOCKED : status.level()));
+        readiness
+                .addresses()
+                .forEach((address, status) -> levels.put(
+                        address, readiness.firewall(address) == Evidence.FILTERED ? Level.BLOCKED : status.level()));
         repeatNanos = TimeUnit.MILLISECONDS.toNanos(readiness.configuration().hookIntervalMillis());
         setAddresses(levels);
         return problems();

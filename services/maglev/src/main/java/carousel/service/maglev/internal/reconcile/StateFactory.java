@@ -1,10 +1,5 @@
 package carousel.service.maglev.internal.reconcile;
 
-import java.util.function.Function;
-import carousel.service.maglev.internal.health.Probe;
-import carousel.service.maglev.internal.health.Check;
-import java.util.HashSet;
-import java.util.Set;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.ForwardingSettings;
@@ -18,6 +13,8 @@ import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MaglevSettings.AdminState;
 import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
 import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
+import carousel.service.maglev.internal.health.Check;
+import carousel.service.maglev.internal.health.Probe;
 import carousel.service.maglev.internal.table.MaglevTable;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -30,12 +27,15 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,7 +120,11 @@ final class StateFactory {
                 agreed.epoch(), settings, isBalancer ? configuration.addresses() : List.of(), pools, balancers);
     }
 
-    private Pool pool(PoolSettings plan, AgreedState agreed, Function<BackendSettings, Backend.State> states, Map<String, Filled> kept) {
+    private Pool pool(
+            PoolSettings plan,
+            AgreedState agreed,
+            Function<BackendSettings, Backend.State> states,
+            Map<String, Filled> kept) {
         List<Backend> backends = new ArrayList<>();
         List<String> names = new ArrayList<>();
         List<Integer> weights = new ArrayList<>();
@@ -136,11 +140,14 @@ final class StateFactory {
         return new Pool(plan.name(), backends, table, plan.fallback());
     }
 
-    private static Backend.State state(PoolSettings pool, BackendSettings backend, Set<String> dead, Set<String> standby) {
+    private static Backend.State state(
+            PoolSettings pool, BackendSettings backend, Set<String> dead, Set<String> standby) {
         if (backend.adminState() == AdminState.DISABLED || SlowStart.isDead(pool.check(), backend, dead)) {
             return Backend.State.DOWN;
         }
-        return backend.adminState() == AdminState.DRAINING || backend.weight() == 0 || standby.contains(backend.address().getHostAddress())
+        return backend.adminState() == AdminState.DRAINING
+                        || backend.weight() == 0
+                        || standby.contains(backend.address().getHostAddress())
                 ? Backend.State.DRAINING
                 : Backend.State.UP;
     }

@@ -315,11 +315,14 @@ class ClusterTest {
         var address = Packets.address("192.0.2.10");
         nodes.values().forEach(node -> node.unreachable.addAll(List.of("10.77.0.11", "10.77.0.12", "10.77.0.13")));
         loop.advanceMillis(6_500);
-        assertEquals(AddressReadiness.Level.BLOCKED, node(1).condition().readiness().forOwner(address).level());
+        assertEquals(
+                AddressReadiness.Level.BLOCKED,
+                node(1).condition().readiness().forOwner(address).level());
         node(1).set("vip.web.other_ports", "local");
         loop.advanceMillis(500);
         assertEquals(AddressReadiness.Level.BLOCKED, node(1).readiness().level());
-        assertEquals(AddressReadiness.Status.READY, node(1).condition().readiness().forOwner(address));
+        assertEquals(
+                AddressReadiness.Status.READY, node(1).condition().readiness().forOwner(address));
         assertTrue(node(1).condition().readiness().isLastResort(address));
     }
 

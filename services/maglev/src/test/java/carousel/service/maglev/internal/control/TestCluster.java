@@ -1,10 +1,5 @@
 package carousel.service.maglev.internal.control;
 
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import java.net.InetAddress;
-import carousel.service.maglev.internal.health.Probe;
-import carousel.service.maglev.internal.health.BackendProber;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cmap.CmapValue;
@@ -15,13 +10,16 @@ import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.doubles.SimulatedGroup;
 import carousel.service.maglev.internal.floating.FloatingHost;
+import carousel.service.maglev.internal.health.BackendProber;
 import carousel.service.maglev.internal.health.CheckResult;
+import carousel.service.maglev.internal.health.Probe;
 import carousel.service.maglev.internal.packet.Packets;
 import carousel.service.maglev.internal.plane.MemoryPlane;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.NodeCondition;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -29,6 +27,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Balancers in one process group and in virtual time. */
 public final class TestCluster {

@@ -40,7 +40,9 @@ class VoteWeightTest {
     }
 
     private List<Backend.State> states(int nodeId) {
-        return cluster.node(nodeId).pool().backends().stream().map(Backend::state).toList();
+        return cluster.node(nodeId).pool().backends().stream()
+                .map(Backend::state)
+                .toList();
     }
 
     private void assertOnAllNodes(Backend.State... expected) {
@@ -105,7 +107,8 @@ class VoteWeightTest {
         start(2, FIRST, SECOND, THIRD);
         cluster.node(1).canRunChecks = false;
         assertOnAllNodes(UP, UP, UP);
-        assertTrue(cluster.node(1).condition().problems().toString().contains("cannot run the health check (no process)"));
+        assertTrue(
+                cluster.node(1).condition().problems().toString().contains("cannot run the health check (no process)"));
         cluster.node(2).unreachable.addAll(List.of(SECOND, THIRD));
         assertOnAllNodes(UP, DOWN, DOWN);
     }
@@ -128,7 +131,9 @@ class VoteWeightTest {
             for (Node node : cluster.nodes.values()) {
                 node.canRunChecks = random.nextInt(4) > 0;
                 node.unreachable.clear();
-                List.of(FIRST, SECOND, THIRD).stream().filter(any -> random.nextBoolean()).forEach(node.unreachable::add);
+                List.of(FIRST, SECOND, THIRD).stream()
+                        .filter(any -> random.nextBoolean())
+                        .forEach(node.unreachable::add);
             }
             settle();
             long epoch = cluster.node(1).state().epoch();

@@ -116,7 +116,15 @@ class HostPathTest {
         assumeTrue(Files.exists(Path.of("/dev/net/tun")), "there is no /dev/net/tun");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classPath = System.getProperty("java.class.path");
-        run("unshare", "--net", "--mount", java, "-XX:TieredStopAtLevel=1", "-cp", classPath, HostPathTest.class.getName());
+        run(
+                "unshare",
+                "--net",
+                "--mount",
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath,
+                HostPathTest.class.getName());
     }
 
     private static String run(String... command) throws IOException, InterruptedException {
@@ -128,7 +136,9 @@ class HostPathTest {
 
     /** The program exits when this JVM does, because its standard input is closed then. */
     private static Process start(String... command) throws IOException {
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
     }
 
     /** Runs inside the balancer's namespace. */
@@ -159,25 +169,40 @@ class HostPathTest {
     private void configure(String encapsulation, int network, String... more) throws Exception {
         int host = network == 1 ? 1 : 2;
         TreeMap<String, String> keys = new TreeMap<>(Map.of(
-                "table_size", "251",
-                "connections", "1024",
-                "vip.four.addr", VIP,
-                "vip.four.port", "80",
-                "vip.six.addr", VIP6,
-                "vip.six.port", "80",
-                "pool.four.backends", "10.77." + network + "." + host,
-                "pool.four.encap", encapsulation,
-                "pool.six.backends", "2001:db8:" + network + "::" + host,
-                "pool.six.encap", encapsulation));
+                "table_size",
+                "251",
+                "connections",
+                "1024",
+                "vip.four.addr",
+                VIP,
+                "vip.four.port",
+                "80",
+                "vip.six.addr",
+                VIP6,
+                "vip.six.port",
+                "80",
+                "pool.four.backends",
+                "10.77." + network + "." + host,
+                "pool.four.encap",
+                encapsulation,
+                "pool.six.backends",
+                "2001:db8:" + network + "::" + host,
+                "pool.six.encap",
+                encapsulation));
         for (int i = 0; i < more.length; i += 2) {
             keys.put(more[i], more[i + 1]);
         }
         installer.install(
-                1, new AgreedState(++epoch, 1, keys, new TreeMap<>(), Set.of(), Set.of(1)), ConfigurationParser.parse(keys));
+                1,
+                new AgreedState(++epoch, 1, keys, new TreeMap<>(), Set.of(), Set.of(1)),
+                ConfigurationParser.parse(keys));
     }
 
     private void firewall(String rules) throws Exception {
-        run("nft", "flush ruleset; table inet host { chain forward { type filter hook forward priority 0; " + rules + " }; }");
+        run(
+                "nft",
+                "flush ruleset; table inet host { chain forward { type filter hook forward priority 0; " + rules
+                        + " }; }");
         installer.requestReconcile();
     }
 
@@ -193,13 +218,17 @@ class HostPathTest {
                     condition().readiness().firewall(Packets.address(address)),
                     address + " " + condition().problems());
         }
-        assertEquals(expected == Evidence.NONE, condition().problems().isEmpty(), condition().problems()::toString);
+        assertEquals(
+                expected == Evidence.NONE,
+                condition().problems().isEmpty(),
+                condition().problems()::toString);
     }
 
     private void assertServed(String server, int port) throws IOException {
         for (String address : List.of(VIP, VIP6)) {
             requests.println(address + " " + port + " 30");
-            assertEquals(server, responses.readLine(), address + " " + condition().problems());
+            assertEquals(
+                    server, responses.readLine(), address + " " + condition().problems());
         }
     }
 

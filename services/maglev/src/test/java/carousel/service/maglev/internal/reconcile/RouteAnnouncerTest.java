@@ -188,7 +188,11 @@ class RouteAnnouncerTest {
         MaglevSettings configuration = ConfigurationParser.parse(keys);
         AddressReadiness readiness = new AddressReadiness(
                 new StateFactory(1)
-                        .build(new AgreedState(1, 1, keys, new TreeMap<>(), Set.of(), Set.of(1)), configuration, Set.of(), Set.of()),
+                        .build(
+                                new AgreedState(1, 1, keys, new TreeMap<>(), Set.of(), Set.of(1)),
+                                configuration,
+                                Set.of(),
+                                Set.of()),
                 configuration,
                 Map.of(),
                 List.of(new PlaneStatus(List.of(), Set.of(WEB), Set.of(), List.of(), false)));
