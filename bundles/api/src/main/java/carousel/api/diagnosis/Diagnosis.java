@@ -6,6 +6,7 @@ import carousel.api.knet.PathState;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
 import carousel.api.node.Node;
+import carousel.api.node.NodeNames;
 import carousel.api.totem.FailoverStatus;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -90,17 +91,13 @@ public record Diagnosis(
         return List.copyOf(findings);
     }
 
-    /** Returns "node 1" or "nodes 1, 2". */
-    static String describe(Collection<Integer> nodeIds) {
-        return nodeIds.stream()
-                .sorted(Integer::compareUnsigned)
-                .map(Integer::toUnsignedString)
-                .collect(Collectors.joining(", ", nodeIds.size() == 1 ? "node " : "nodes ", ""));
+    /** Returns "db3 (id 3)". */
+    String describe(int nodeId) {
+        return new NodeNames(nodeNames).describe(nodeId);
     }
 
-    /** Returns the node's id, followed by its name if it has one: "3 (db3)". */
-    String idAndName(int nodeId) {
-        String name = nodeNames.getOrDefault(nodeId, "");
-        return Integer.toUnsignedString(nodeId) + (name.isEmpty() ? "" : " (" + name + ")");
+    /** Returns "db1, db2". */
+    String list(Collection<Integer> nodeIds) {
+        return new NodeNames(nodeNames).list(nodeIds);
     }
 }

@@ -43,7 +43,7 @@ final class NodeAnalysis {
     }
 
     private void add(Kind kind, int nodeId, String predicate) {
-        String message = "Node " + diagnosis.idAndName(nodeId) + " " + predicate;
+        String message = diagnosis.describe(nodeId) + " " + predicate;
         findings.add(new Finding(kind, nodeId, List.of(), Finding.NO_LINK, message));
     }
 
@@ -107,7 +107,7 @@ final class NodeAnalysis {
         add(
                 Kind.CONFIGURATION_MISMATCH,
                 nodeId,
-                "has a different configuration than " + Diagnosis.describe(others) + versions + ".");
+                "has a different configuration than " + diagnosis.list(others) + versions + ".");
     }
 
     private void addPause(NodeReport report) {
@@ -134,7 +134,15 @@ final class NodeAnalysis {
                 id,
                 List.of(),
                 Finding.NO_LINK,
-                fault.ageMillis() / 1000 + " s ago: " + fault.evidence())));
+                fault.ageMillis() / 1000 + " s ago: " + withName(fault))));
+    }
+
+    /** Returns the evidence with the node's name. The failure detector knows only ids. */
+    private String withName(NodeFault fault) {
+        String subject = "Node " + Integer.toUnsignedString(fault.nodeId()) + " ";
+        return fault.evidence().startsWith(subject)
+                ? diagnosis.describe(fault.nodeId()) + " " + fault.evidence().substring(subject.length())
+                : fault.evidence();
     }
 
     private void addMixedRing() {
@@ -147,7 +155,7 @@ final class NodeAnalysis {
                     List.of(),
                     Finding.NO_LINK,
                     "Failover uses Corosync's timing, because fast failover is not available on "
-                            + Diagnosis.describe(failover.legacyMembers()) + "."));
+                            + diagnosis.list(failover.legacyMembers()) + "."));
         }
     }
 }

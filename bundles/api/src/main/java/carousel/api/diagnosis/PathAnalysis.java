@@ -183,11 +183,11 @@ final class PathAnalysis {
                 suspect.nodeId(),
                 peers,
                 category.linkNumber(),
-                message(category, suspect, Diagnosis.describe(peers), measured));
+                message(category, suspect, diagnosis.list(peers), measured));
     }
 
     private String message(Category category, Suspect suspect, String peers, List<Long> values) {
-        String node = "node " + diagnosis.idAndName(suspect.nodeId());
+        String node = diagnosis.describe(suspect.nodeId());
         String between = " between " + node + " and " + peers;
         String link = "Link " + category.linkNumber() + between;
         long max = values.stream().mapToLong(Long::longValue).max().orElseThrow();
@@ -204,7 +204,7 @@ final class PathAnalysis {
             case HIGH_LATENCY -> link + " has a round-trip time of up to " + max + " ms.";
             case RELAYED ->
                 "Traffic" + between + " is relayed through "
-                        + Diagnosis.describe(values.stream().map(Long::intValue).collect(Collectors.toSet())) + ".";
+                        + diagnosis.list(values.stream().map(Long::intValue).collect(Collectors.toSet())) + ".";
             default -> throw new IllegalArgumentException(category.kind() + " is not a symptom of a path");
         };
     }

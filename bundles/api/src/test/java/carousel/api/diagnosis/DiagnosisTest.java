@@ -106,7 +106,7 @@ class DiagnosisTest {
                 3,
                 List.of(1, 2, 4, 5),
                 Finding.NO_LINK,
-                "No path works between node 3 (n3) and nodes 1, 2, 4, 5."));
+                "No path works between n3 (id 3) and n1, n2, n4, n5."));
         assertEquals(expected, findings());
         staleReports.clear();
         assertEquals(expected, findings());
@@ -121,15 +121,14 @@ class DiagnosisTest {
     @Test
     void isolatedNodeNamesItself() {
         List.of(2, 3, 4, 5).forEach(id -> leaves(id, false, SILENT));
-        assertMessages("No path works between node 1 (n1) and nodes 2, 3, 4, 5.");
+        assertMessages("No path works between n1 (id 1) and n2, n3, n4, n5.");
     }
 
     @Test
     void reportsABrokenPairOnceWithItsRelay() {
         between(2, 4, 1, SILENT);
         assertMessages(
-                "Link 0 between node 2 (n2) and node 4 is down.",
-                "Traffic between node 2 (n2) and node 4 is relayed through node 1.");
+                "Link 0 between n2 (id 2) and n4 is down.", "Traffic between n2 (id 2) and n4 is relayed through n1.");
     }
 
     @Test
@@ -137,7 +136,7 @@ class DiagnosisTest {
         PathReport spare = link(1, PathState.UP, 0);
         sees(4, peer(2, 0, false, RECEIVE_ONLY, spare));
         sees(2, peer(4, 0, false, SILENT, spare));
-        assertMessages("On link 0, packets from node 4 (n4) do not reach node 2, but the opposite direction works.");
+        assertMessages("On link 0, packets from n4 (id 4) do not reach n2, but the opposite direction works.");
     }
 
     @Test
@@ -150,7 +149,7 @@ class DiagnosisTest {
     void namesANodeThatCannotReceive() {
         leaves(3, false, RECEIVE_ONLY);
         assertMessages(
-                "On link 0, packets from nodes 1, 2, 4, 5 do not reach node 3 (n3), but the opposite direction works.");
+                "On link 0, packets from n1, n2, n4, n5 do not reach n3 (id 3), but the opposite direction works.");
     }
 
     @Test
@@ -159,7 +158,7 @@ class DiagnosisTest {
         between(5, 2, 0, link(0, PathState.UP, 53));
         assertEquals(2, findings().size());
         between(5, 3, 0, link(0, PathState.UP, 46));
-        assertMessages("Link 0 between node 5 (n5) and nodes 1, 2, 3 loses up to 53 % of its heartbeats.");
+        assertMessages("Link 0 between n5 (id 5) and n1, n2, n3 loses up to 53 % of its heartbeats.");
     }
 
     @Test
@@ -167,29 +166,28 @@ class DiagnosisTest {
         between(1, 2, 0, new PathReport(0, PathState.UP, 0, 200, 469, true));
         between(3, 4, 0, new PathReport(0, PathState.UP, 0, 800_000, 1397, false));
         assertMessages(
-                "Link 0 between node 1 (n1) and node 2 delivers small packets but drops large ones. Its MTU is now 469.",
-                "Link 0 between node 3 (n3) and node 4 has a round-trip time of up to 800 ms.");
+                "Link 0 between n1 (id 1) and n2 delivers small packets but drops large ones. Its MTU is now 469.",
+                "Link 0 between n3 (id 3) and n4 has a round-trip time of up to 800 ms.");
     }
 
     @Test
     void reportsAWrongKeyInsteadOfAnUnreachableNode() {
         leaves(2, true, SILENT);
-        assertMessages("Packets between node 2 (n2) and nodes 1, 3, 4, 5 arrive but cannot be decrypted.");
+        assertMessages("Packets between n2 (id 2) and n1, n3, n4, n5 arrive but cannot be decrypted.");
     }
 
     @Test
     void namesTheNodeWhoseConfigurationDiffersFromTheMajority() {
         reporters.put(1, peers -> new NodeReport(1, 0, 6, 41, 0, 0, 0, peers));
-        assertMessages(
-                "Node 1 (n1) has a different configuration than nodes 2, 3, 4, 5 (config_version 6 instead of 7).");
+        assertMessages("n1 (id 1) has a different configuration than n2, n3, n4, n5 (config_version 6 instead of 7).");
     }
 
     @Test
     void reportsANodeOutsideTheRingAsMissingUnlessItIsQuarantined() {
         members.remove(Integer.valueOf(4));
-        assertMessages("Node 4 (n4) is configured but is not in this node's ring.");
+        assertMessages("n4 (id 4) is configured but is not in this node's ring.");
         quarantined.add(new QuarantinedNode(4, QuarantinedNode.Reason.FLAPPING, 7200));
-        assertMessages("Node 4 (n4) is quarantined because it repeatedly lost contact with the ring."
+        assertMessages("n4 (id 4) is quarantined because it repeatedly lost contact with the ring."
                 + " It rejoins after its links have been healthy for another 8 s.");
     }
 
@@ -201,9 +199,9 @@ class DiagnosisTest {
         faults.add(new NodeFault(2, 4, NodeFault.Kind.UNRESPONSIVE, "Node 4 was silent.", 20_000));
         legacyMembers = List.of(5);
         assertMessages(
-                "Node 2 (n2) was not scheduled for 900 ms, 5 s ago. Pauses since it started: 3.",
-                "20 s ago: Node 4 was silent.",
-                "Failover uses Corosync's timing, because fast failover is not available on node 5.");
+                "n2 (id 2) was not scheduled for 900 ms, 5 s ago. Pauses since it started: 3.",
+                "20 s ago: n4 (id 4) was silent.",
+                "Failover uses Corosync's timing, because fast failover is not available on n5.");
         assertFalse(findings().stream().anyMatch(finding -> finding.kind().isFault()));
     }
 }
