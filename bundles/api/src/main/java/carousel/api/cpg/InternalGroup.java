@@ -24,7 +24,9 @@ public enum InternalGroup {
     /** The group in which nodes that have the administration key exchange commands and bundles. */
     ADMINISTRATION("carousel.administration"),
     /** The group in which the process supervisors agree on the node that runs each singleton application. */
-    SUPERVISORS("carousel.sam");
+    SUPERVISORS("carousel.sam"),
+    /** The group in which a node asks the others for their problems. */
+    HEALTH("carousel.health");
 
     private final String groupName;
 

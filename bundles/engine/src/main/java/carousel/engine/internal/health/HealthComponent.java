@@ -1,0 +1,212 @@
+package carousel.engine.internal.health;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.cmap.CmapEvent;
+import carousel.api.cmap.CmapTrack;
+import carousel.api.cmap.Icmap;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.cpg.Cpg;
+import carousel.api.diagnosis.ClusterHealth;
+import carousel.api.diagnosis.Diagnosis;
+import carousel.api.diagnosis.HealthReport;
+import carousel.api.node.Node;
+import carousel.api.node.NodeNames;
+import carousel.api.process.ThreadPools;
+import carousel.text.concurrent.SerialExecutor;
+import carousel.text.log.Futures;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Provides {@link ClusterHealth}. It has no timer, and holds threads only during and shortly after a query.
+ *
+ * <p>The node joins the {@link HealthGroup} only once it uses a feature that Corosync lacks. A node that merely
+ * replaces a Corosync daemon therefore has the same process groups as that daemon.
+ */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ClusterHealth.class, immediate = true)
+public final class HealthComponent implements ClusterHealth {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+
+    /** The prefixes of the cmap keys that make the node join the group. */
+    private static final List<String> FEATURES = List.of("sam.", "maglev.", "runtime.config.cluster_managed");
+
+    private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Leaves a peer the time to report a service that does not respond. A scrape of the metrics waits for 5 s. */
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(4);
+
+    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final ExecutorService threads = ThreadPools.cached("carousel-health");
+    private final Executor events = new SerialExecutor(threads, failure -> LOG.warn("Cannot join a group", failure));
+    private final Map<Icmap, List<CmapTrack>> tracks = new ConcurrentHashMap<>();
+    private final Node node;
+    private final LocalHealth local;
+    private final HealthGroup group;
+
+    // Guarded by this.
+    private @Nullable Cpg cpg;
+    private boolean exchangesReports;
+    private boolean isClosed;
+    private @Nullable CompletableFuture<NodeHealth> forPeers;
+
+    @Activate
+    public HealthComponent(BundleContext context, @Reference Node node) {
+        this.node = node;
+        local = new LocalHealth(new OsgiServices(context), threads, SERVICE_TIMEOUT);
+        group = new HealthGroup(
+                this::collectForPeers,
+                (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, events)
+                        .execute(task),
+                TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindMap(Icmap map) {
+        tracks.put(
+                map,
+                FEATURES.stream()
+                        .map(prefix -> map.trackAll(prefix, Set.of(CmapEvent.Kind.ADD), events, event -> takePart()))
+                        .toList());
+        if (FEATURES.stream().anyMatch(prefix -> !map.entries(prefix).isEmpty())) {
+            takePart();
+        }
+    }
+
+    void unbindMap(Icmap map) {
+        List<CmapTrack> open = tracks.remove(map);
+        if (open != null) {
+            open.forEach(CmapTrack::close);
+        }
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    synchronized void bindCpg(Cpg newCpg) {
+        cpg = newCpg;
+        rejoin();
+    }
+
+    synchronized void unbindCpg(Cpg oldCpg) {
+        if (oldCpg.equals(cpg)) {
+            cpg = null;
+            rejoin();
+        }
+    }
+
+    private synchronized void takePart() {
+        if (!exchangesReports) {
+            exchangesReports = true;
+            rejoin();
+        }
+    }
+
+    private synchronized boolean exchangesReports() {
+        return exchangesReports;
+    }
+
+    private synchronized void rejoin() {
+        group.close();
+        if (cpg != null && exchangesReports && !isClosed) {
+            group.join(cpg);
+        }
+    }
+
+    @Deactivate
+    synchronized void deactivate() {
+        isClosed = true;
+        group.close();
+        threads.shutdownNow();
+    }
+
+    /** Lets concurrent queries share one collection, so that a peer cannot make this node start many threads. */
+    private synchronized CompletableFuture<NodeHealth> collectForPeers() {
+        if (forPeers == null || forPeers.isDone()) {
+            forPeers = submit(() -> collect().health());
+        }
+        return forPeers;
+    }
+
+    private LocalHealth.Snapshot collect() throws InterruptedException {
+        ClusterConfiguration configuration = await(node.configuration());
+        return local.collect(configuration.local().nodeId(), NodeNames.of(configuration), configuration.keys());
+    }
+
+    @Override
+    public CompletableFuture<HealthReport> report() {
+        return submit(this::assemble);
+    }
+
+    private HealthReport assemble() throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + PEER_TIMEOUT.toNanos();
+        try (HealthGroup.Query query = group.ask()) {
+            LocalHealth.Snapshot own = collect();
+            Futures.tryAwait(query.completion(), Duration.ofNanos(deadlineNanos - System.nanoTime()));
+            Diagnosis diagnosis = await(Diagnosis.of(node));
+            return new HealthReport(
+                    diagnosis,
+                    own.applications(),
+                    own.balancer(),
+                    own.maintenance(),
+                    ProblemList.of(
+                            new NodeNames(diagnosis.nodeNames()),
+                            diagnosis.localNodeId(),
+                            own.health(),
+                            query.responses(),
+                            exchangesReports() ? diagnosis.members() : List.of()));
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+        return Futures.await(
+                future,
+                NODE_TIMEOUT,
+                cause -> new CorosyncException(CorosyncStatus.LIBRARY, String.valueOf(cause.getMessage())),
+                () -> new CorosyncException(
+                        CorosyncStatus.TRY_AGAIN,
+                        "The node did not respond within " + NODE_TIMEOUT.toSeconds() + " seconds."));
+    }
+
+    private <T> CompletableFuture<T> submit(Callable<T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            threads.execute(() -> {
+                try {
+                    result.complete(task.call());
+                } catch (Exception | LinkageError e) {
+                    result.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            result.completeExceptionally(new CorosyncException(CorosyncStatus.LIBRARY, "The node has stopped."));
+        }
+        return result;
+    }
+}

@@ -1,0 +1,74 @@
+package carousel.engine.internal.health;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
+import carousel.text.wire.Decoder;
+import carousel.text.wire.Encoder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The part of the list of problems that one node contributes.
+ *
+ * @param own the problems of this node. Their messages do not name it
+ * @param shared the problems of the whole cluster, as this node sees them
+ * @param served the virtual addresses that this node can serve
+ * @param unserved the virtual addresses that this node should serve but cannot
+ */
+record NodeHealth(List<Problem> own, List<Problem> shared, List<String> served, List<String> unserved) {
+    static final int MAX_PROBLEMS = 100;
+    static final int MAX_TEXT_LENGTH = 1000;
+
+    /** The severities by their number in a message. */
+    private static final List<Severity> SEVERITIES = List.of(Severity.CRITICAL, Severity.WARNING, Severity.NOTE);
+
+    /** Writes the most urgent problems, so that the message has a bounded size. */
+    void writeTo(Encoder out) {
+        out.putList(mostUrgent(own), NodeHealth::write)
+                .putList(mostUrgent(shared), NodeHealth::write)
+                .putList(served, NodeHealth::write)
+                .putList(unserved, NodeHealth::write);
+    }
+
+    private static List<Problem> mostUrgent(List<Problem> problems) {
+        if (problems.size() <= MAX_PROBLEMS) {
+            return problems;
+        }
+        List<Problem> sorted = new ArrayList<>(problems);
+        sorted.sort(Comparator.comparing(Problem::severity));
+        List<Problem> kept = new ArrayList<>(sorted.subList(0, MAX_PROBLEMS));
+        kept.add(new Problem(
+                sorted.get(MAX_PROBLEMS).severity(),
+                "more_problems",
+                "",
+                "There are " + (sorted.size() - MAX_PROBLEMS) + " more problems.",
+                "Run \"carousel doctor\" on each node to see all."));
+        return kept;
+    }
+
+    private static void write(Problem problem, Encoder out) {
+        out.putByte(SEVERITIES.indexOf(problem.severity()));
+        List.of(problem.kind(), problem.subject(), problem.message(), problem.advice())
+                .forEach(text -> write(text, out));
+    }
+
+    private static void write(String text, Encoder out) {
+        out.putString(text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "..." : text);
+    }
+
+    /** Reads a report and ignores what a later release appends. Throws BufferUnderflowException if it is truncated. */
+    static NodeHealth read(Decoder in) {
+        return new NodeHealth(
+                in.getList(NodeHealth::readProblem),
+                in.getList(NodeHealth::readProblem),
+                in.getList(Decoder::getString),
+                in.getList(Decoder::getString));
+    }
+
+    private static Problem readProblem(Decoder in) {
+        int number = in.getUnsignedByte();
+        Severity severity = number < SEVERITIES.size() ? SEVERITIES.get(number) : Severity.WARNING;
+        return new Problem(severity, in.getString(), in.getString(), in.getString(), in.getString());
+    }
+}

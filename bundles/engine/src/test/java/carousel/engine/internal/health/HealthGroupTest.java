@@ -1,0 +1,166 @@
+package carousel.engine.internal.health;
+
+import static carousel.engine.internal.health.ServiceProblemsTest.summary;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.cpg.GroupMember;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.node.NodeNames;
+import carousel.itest.doubles.SimulatedGroup;
+import carousel.text.wire.Encoder;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests the exchange of reports and their merging. Node 1 asks. */
+class HealthGroupTest {
+    private static final NodeNames NAMES = new NodeNames(Map.of(1, "a", 2, "b", 3, "c"));
+    private static final NodeHealth HEALTHY = new NodeHealth(List.of(), List.of(), List.of(), List.of());
+    private static final Problem FAILED = new Problem(Severity.CRITICAL, "application_down", "db", "Failed.", "Fix.");
+
+    private final Map<Integer, CompletableFuture<NodeHealth>> states = new HashMap<>();
+    private final Queue<Runnable> rejoins = new ArrayDeque<>();
+    private SimulatedGroup group = new SimulatedGroup(0, 3);
+
+    private HealthGroup start(int members) {
+        List<HealthGroup> all = new ArrayList<>();
+        for (int id = 1; id <= members; id++) {
+            int nodeId = id;
+            HealthGroup member = new HealthGroup(() -> stateOf(nodeId), (task, delayNanos) -> rejoins.add(task), 0);
+            member.join(group.cpg(id));
+            all.add(member);
+        }
+        group.settle();
+        return all.get(0);
+    }
+
+    private CompletableFuture<NodeHealth> stateOf(int nodeId) {
+        return states.getOrDefault(nodeId, CompletableFuture.completedFuture(HEALTHY));
+    }
+
+    private void set(int nodeId, NodeHealth health) {
+        states.put(nodeId, CompletableFuture.completedFuture(health));
+    }
+
+    private static NodeHealth own(List<Problem> problems) {
+        return new NodeHealth(problems, List.of(), List.of(), List.of());
+    }
+
+    private List<Problem> merge(HealthGroup.Query query) {
+        return ProblemList.of(NAMES, 1, stateOf(1).join(), query.responses(), group.ring(1));
+    }
+
+    private List<Problem> ask(HealthGroup asker) {
+        try (HealthGroup.Query query = asker.ask()) {
+            group.settle();
+            return merge(query);
+        }
+    }
+
+    @Test
+    void listsAProblemOfOtherNodesOnceWithTheirNames() {
+        HealthGroup asker = start(3);
+        assertEquals(List.of(), ask(asker));
+        set(3, own(List.of(FAILED)));
+        assertEquals("c (id 3): Failed.", ask(asker).get(0).message());
+        set(2, own(List.of(FAILED)));
+        assertEquals(
+                List.of(new Problem(Severity.CRITICAL, FAILED.kind(), "db", List.of(2, 3), "b, c: Failed.", "Fix.")),
+                ask(asker));
+    }
+
+    @Test
+    void learnsAClusterProblemThatOnlyOtherNodesCanSee() {
+        NodeHealth seen = new NodeHealth(List.of(), List.of(FAILED), List.of(), List.of());
+        set(2, seen);
+        set(3, seen);
+        assertEquals(List.of(FAILED), ask(start(3)));
+    }
+
+    @Test
+    void anAddressIsDownOnlyIfNoNodeServesIt() {
+        set(1, new NodeHealth(List.of(), List.of(), List.of(), List.of("192.0.2.8", "192.0.2.9")));
+        set(2, new NodeHealth(List.of(), List.of(), List.of("192.0.2.8"), List.of("192.0.2.9")));
+        assertEquals(List.of("CRITICAL address_down 192.0.2.9"), summary(ask(start(3))));
+    }
+
+    @Test
+    void aSilentNodeIsAFaultAndAnOlderOneIsANote() {
+        states.put(2, new CompletableFuture<>());
+        assertEquals(List.of("WARNING no_report", "NOTE not_reporting"), summary(ask(start(2))));
+    }
+
+    @Test
+    void boundsAReportAndKeepsItsMostUrgentProblem() {
+        List<Problem> many = new ArrayList<>(
+                Collections.nCopies(500, new Problem(Severity.WARNING, "long", "", "x".repeat(5000), "")));
+        many.add(FAILED);
+        set(2, own(many));
+        List<Problem> problems = ask(start(3));
+        assertEquals(
+                List.of("CRITICAL application_down db", "WARNING long", "WARNING more_problems"), summary(problems));
+        assertTrue(problems.get(1).message().length() < 2 * NodeHealth.MAX_TEXT_LENGTH);
+    }
+
+    @Test
+    void aTruncatedResponseDoesNotCountAsHealth() {
+        states.put(2, new CompletableFuture<>());
+        HealthGroup asker = start(3);
+        Encoder response = new Encoder().putByte(2).putInt(1).putLong(1);
+        own(List.of(FAILED)).writeTo(response);
+        GroupMember sender = group.sessions(2).get(0).self();
+        try (HealthGroup.Query query = asker.ask()) {
+            group.settle();
+            for (int length = 0; length < response.size(); length++) {
+                asker.delivered(sender, ByteBuffer.wrap(response.toArray(), 0, length));
+            }
+            assertEquals(List.of("WARNING no_report"), summary(merge(query)));
+            asker.delivered(sender, response.toBuffer());
+            assertEquals(List.of("CRITICAL application_down db"), summary(merge(query)));
+        }
+    }
+
+    /** The invariant: while a member of the ring has a problem, the list names that member, whenever it is read. */
+    @Test
+    void neverOmitsAFaultyMemberSilently() {
+        set(3, own(List.of(FAILED)));
+        for (long seed = 0; seed < 200; seed++) {
+            Random random = new Random(seed);
+            group = new SimulatedGroup(seed, 3);
+            HealthGroup asker = start(3);
+            try (HealthGroup.Query query = asker.ask()) {
+                for (int step = 0; step < 40; step++) {
+                    group.stepWithRandomPartitions(random);
+                    if (random.nextInt(20) == 0) {
+                        group.endSessions(1 + random.nextInt(3), "it fell behind");
+                    }
+                    assertFalse(
+                            group.ring(1).contains(3)
+                                    && merge(query).stream()
+                                            .noneMatch(
+                                                    problem -> problem.nodeIds().contains(3)),
+                            "seed " + seed);
+                }
+            }
+            group.heal();
+            group.settle();
+            while (!rejoins.isEmpty()) {
+                Objects.requireNonNull(rejoins.poll()).run();
+                group.settle();
+            }
+            assertEquals(List.of("CRITICAL application_down db"), summary(ask(asker)), "seed " + seed);
+        }
+    }
+}
