@@ -1,5 +1,6 @@
 package carousel.itests.monitoring;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
@@ -30,12 +31,20 @@ record ConsoleRing(NamespaceRing ring, Browser browser) {
                 Await.untilAsserted("the console is served", NamespaceRing.TIMEOUT, () -> node.shell("console"));
             }
             browser.open(first.shell("console"));
-            browser.awaitText("\u2713 Quorate");
+            awaitSoundRing(browser);
             return new ConsoleRing(ring, browser);
         } catch (Exception | AssertionError e) {
             new ConsoleRing(ring, browser).close();
             throw e;
         }
+    }
+
+    /** Waits until the banner reports quorum and no trouble with nodes or links. Services may have faults. */
+    static void awaitSoundRing(Browser page) throws InterruptedException {
+        Await.untilAsserted("the ring is sound", NamespaceRing.TIMEOUT, () -> {
+            String banner = String.valueOf(page.run("return document.querySelector('#verdict').textContent"));
+            assertTrue(banner.matches(".*Quorate[. ]*(\\d+) of \\1 nodes in the ring\\.( \\d+ faults?\\.)?"), banner);
+        });
     }
 
     void close() throws IOException, InterruptedException {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Injects network faults into three nodes, and checks how node 1 reports them. */
 class DoctorIT {
     private static final int FAULTS_FOUND = 2;
-    private static final String SCRAPE = "import urllib.request as r;"
+    static final String SCRAPE = "import urllib.request as r;"
             + " print(r.build_opener(r.ProxyHandler({})).open('http://127.0.0.1:9666/metrics').read().decode())";
 
     private ConsoleRing console;
@@ -52,11 +52,12 @@ class DoctorIT {
     @Test
     void namesFaultsInDoctorMetricsEventsAndConsole() throws Exception {
         awaitDoctor(0, "No faults found.");
+        page.awaitText("\u2713 Quorate");
         reportsARelayedPair();
         reportsAndReleasesAQuarantinedNode();
         ring.kill(2);
         ring.kill(3);
-        awaitDoctor(FAULTS_FOUND, "not quorate", "No path works between node 1 (node1) and nodes 2, 3.");
+        awaitDoctor(FAULTS_FOUND, "not quorate", "No path works between node1 (id 1) and node2, node3.");
     }
 
     @Test
@@ -68,7 +69,7 @@ class DoctorIT {
     }
 
     private void reportsARelayedPair() throws Exception {
-        String finding = "Traffic between node 2 (node2) and node 3 is relayed through node 1.";
+        String finding = "Traffic between node2 (id 2) and node3 is relayed through node1.";
         ring.cluster().run("partition", "2", "3");
         awaitDoctor(FAULTS_FOUND, finding, "down, via 1");
         awaitText(
@@ -88,16 +89,16 @@ class DoctorIT {
 
     private void reportsOneWayAndLossyLinks() throws Exception {
         ring.cluster().run("oneway", "3", "2", "--link", "1");
-        awaitDoctor(FAULTS_FOUND, "On link 1, packets from node 3 (node3) do not reach node 2");
+        awaitDoctor(FAULTS_FOUND, "On link 1, packets from node3 (id 3) do not reach node2");
         ring.cluster().run("heal");
         ring.cluster().run("loss", "30", "--to", "2", "--link", "1");
-        awaitDoctor(FAULTS_FOUND, "Link 1 between node 2 (node2) and nodes 1, 3 loses up to");
+        awaitDoctor(FAULTS_FOUND, "Link 1 between node2 (id 2) and node1, node3 loses up to");
         ring.cluster().run("heal");
     }
 
     private void reportsADifferentConfiguration() throws Exception {
         ring.node(3).shell("cmapctl -s totem.token u32 3100");
-        awaitDoctor(FAULTS_FOUND, "Node 3 (node3) has a different configuration than nodes 1, 2.");
+        awaitDoctor(FAULTS_FOUND, "node3 (id 3) has a different configuration than node1, node2.");
     }
 
     private void reportsAnMtuBlackHole() throws Exception {
@@ -118,7 +119,7 @@ class DoctorIT {
         Files.writeString(
                 ring.configuration(3), Files.readString(ring.configuration(3)).replace("aes256", "aes128"));
         ring.start(3);
-        awaitDoctor(FAULTS_FOUND, "Packets between node 3 (node3) and nodes 1, 2 arrive but cannot be decrypted.");
+        awaitDoctor(FAULTS_FOUND, "Packets between node3 (id 3) and node1, node2 arrive but cannot be decrypted.");
     }
 
     private void reportsAndReleasesAQuarantinedNode() throws Exception {
@@ -131,7 +132,7 @@ class DoctorIT {
             ring.cluster().run("heal");
         }
         awaitText(() -> ring.node(1).shell("quarantine"), "node3  flapping");
-        awaitDoctor(FAULTS_FOUND, "Node 3 (node3) is quarantined");
+        awaitDoctor(FAULTS_FOUND, "node3 (id 3) is quarantined");
         page.awaitText("node3 3 ! quarantined");
         page.inspect("quarantined");
         ring.node(1).shell("quarantine release node3");

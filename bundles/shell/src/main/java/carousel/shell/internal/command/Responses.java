@@ -28,12 +28,12 @@ public final class Responses {
         return await(running(node).status(), NO_RESPONSE);
     }
 
-    /** Returns the node, or fails if none is running. */
-    public static Node running(@Nullable Node node) throws CommandFailure {
-        if (node == null) {
+    /** Returns the node or one of its services, or fails if no node is running. */
+    public static <S> S running(@Nullable S service) throws CommandFailure {
+        if (service == null) {
             throw new CommandFailure("No node is running in this framework.");
         }
-        return node;
+        return service;
     }
 
     /** Waits for a future with the default timeout. A failure or timeout is thrown as a command failure. */

@@ -191,7 +191,7 @@ public final class Usage {
               services --json""";
 
     public static final String DOCTOR = """
-            Diagnoses the connectivity between the nodes, and names faulty nodes and links.
+            Diagnoses the connectivity between the nodes, and lists the problems of the cluster.
 
             Usage:
               doctor

@@ -1,8 +1,8 @@
 package carousel.shell.internal.view;
 
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.Finding;
-import carousel.api.node.Node;
+import carousel.api.diagnosis.ClusterHealth;
+import carousel.api.diagnosis.HealthReport;
+import carousel.api.diagnosis.Problem;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
 import carousel.shell.internal.command.Responses;
@@ -10,7 +10,6 @@ import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
-import java.util.List;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -28,7 +27,7 @@ public final class DoctorCommand {
     private static final int FAULTS_FOUND = 2;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
-    volatile @Nullable Node node;
+    volatile @Nullable ClusterHealth health;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Quorum quorum;
@@ -47,14 +46,10 @@ public final class DoctorCommand {
             output.line(Usage.DOCTOR);
             return;
         }
-        Diagnosis diagnosis = Responses.await(Diagnosis.of(Responses.running(node)), Responses.NO_RESPONSE);
-        List<Finding> findings = diagnosis.findings();
+        HealthReport report = Responses.await(Responses.running(health).report(), Responses.NO_RESPONSE);
         QuorumView votes = QuorumView.of(quorum, votequorum);
-        output.line(
-                options.isJson()
-                        ? DoctorJson.of(diagnosis, findings, votes).text()
-                        : DoctorText.of(diagnosis, findings, votes));
-        if (findings.stream().anyMatch(finding -> finding.kind().isFault())) {
+        output.line(options.isJson() ? DoctorJson.of(report, votes).text() : DoctorText.of(report, votes));
+        if (report.problems().stream().anyMatch(Problem::isFault)) {
             throw new CommandFailure(FAULTS_FOUND, "");
         }
     }

@@ -2,12 +2,14 @@ package carousel.shell.internal.view;
 
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.Finding;
+import carousel.api.diagnosis.HealthReport;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
 import carousel.api.totem.FailoverTimes;
 import carousel.text.Json.JsonObject;
+import carousel.text.health.ProblemFormat;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class DoctorJson {
     private DoctorJson() {}
 
-    static JsonObject of(Diagnosis diagnosis, List<Finding> findings, @Nullable QuorumView quorum) {
+    static JsonObject of(HealthReport health, @Nullable QuorumView quorum) {
+        Diagnosis diagnosis = health.diagnosis();
         JsonObject json = new JsonObject()
                 .withNode("node_id", diagnosis.localNodeId())
                 .with("members", unsigned(diagnosis.members()))
@@ -31,7 +34,10 @@ final class DoctorJson {
         if (quorum != null) {
             json.with("quorum", quorum.json());
         }
-        return json.with("findings", findings.stream().map(DoctorJson::finding).toList())
+        return json.with(
+                        "findings",
+                        diagnosis.findings().stream().map(DoctorJson::finding).toList())
+                .with("problems", ProblemFormat.json(health.problems()))
                 .with(
                         "reports",
                         diagnosis.currentReports().stream()

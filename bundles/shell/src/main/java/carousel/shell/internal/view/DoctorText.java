@@ -1,7 +1,7 @@
 package carousel.shell.internal.view;
 
 import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.Finding;
+import carousel.api.diagnosis.HealthReport;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PeerReport;
@@ -10,6 +10,7 @@ import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.FailoverTimes;
 import carousel.text.Printable;
 import carousel.text.TextTable;
+import carousel.text.health.ProblemFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,11 +18,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Formats a diagnosis as text: a summary, a connectivity matrix for each link, and the findings. */
+/** Formats a diagnosis as text: a summary, a connectivity matrix for each link, and the problems. */
 final class DoctorText {
     private static final String LEGEND = """
             Each row shows how that node sees its peers. ok: healthy; N%: heartbeat loss; down: no response;
@@ -32,12 +32,11 @@ final class DoctorText {
 
     private DoctorText() {}
 
-    static String of(Diagnosis diagnosis, List<Finding> findings, @Nullable QuorumView quorum) {
+    static String of(HealthReport health, @Nullable QuorumView quorum) {
+        Diagnosis diagnosis = health.diagnosis();
         List<String> lines = new ArrayList<>();
-        lines.add(line("Node", label(diagnosis, diagnosis.localNodeId())));
-        lines.add(line(
-                "Members",
-                diagnosis.members().stream().map(Integer::toUnsignedString).collect(Collectors.joining(", "))));
+        lines.add(line("Node", health.names().describe(diagnosis.localNodeId())));
+        lines.add(line("Members", health.names().list(diagnosis.members())));
         if (quorum != null) {
             lines.add(line("Quorum", quorum.text()));
         }
@@ -50,14 +49,7 @@ final class DoctorText {
         if (!links.isEmpty()) {
             lines.add("\n" + LEGEND);
         }
-        List<Finding> faults =
-                findings.stream().filter(finding -> finding.kind().isFault()).toList();
-        List<Finding> notes =
-                findings.stream().filter(finding -> !finding.kind().isFault()).toList();
-        lines.add(faults.isEmpty() ? "\nNo faults found." : section("Faults", faults));
-        if (!notes.isEmpty()) {
-            lines.add(section("Notes", notes));
-        }
+        lines.add("\n" + ProblemFormat.text(health.problems()));
         return String.join("\n", lines);
     }
 
@@ -143,18 +135,5 @@ final class DoctorText {
             table.row(row.toArray());
         }
         return table;
-    }
-
-    /** Lists findings, and prints the advice once after each group of findings of the same kind. */
-    private static String section(String title, List<Finding> findings) {
-        StringBuilder text = new StringBuilder("\n" + title + ":");
-        for (int i = 0; i < findings.size(); i++) {
-            Finding finding = findings.get(i);
-            text.append("\n- ").append(Printable.of(finding.message()));
-            if (i + 1 == findings.size() || findings.get(i + 1).kind() != finding.kind()) {
-                text.append("\n  ").append(finding.kind().advice());
-            }
-        }
-        return text.toString();
     }
 }

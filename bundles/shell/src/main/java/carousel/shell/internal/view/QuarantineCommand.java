@@ -1,6 +1,7 @@
 package carousel.shell.internal.view;
 
 import carousel.api.node.Node;
+import carousel.api.node.NodeNames;
 import carousel.api.totem.QuarantinedNode;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
@@ -51,7 +52,7 @@ public final class QuarantineCommand {
         for (QuarantinedNode released : selected) {
             Responses.await(running.releaseQuarantine(released.nodeId()), Responses.NO_RESPONSE);
         }
-        return options.isJson() ? json("released", selected, names) : confirmation(selected);
+        return options.isJson() ? json("released", selected, names) : confirmation(selected, names);
     }
 
     private static List<QuarantinedNode> select(
@@ -66,11 +67,11 @@ public final class QuarantineCommand {
                         + " is not quarantined, or this node cannot reach it. Run \"quarantine\" for the list.")));
     }
 
-    private static String confirmation(List<QuarantinedNode> released) {
+    private static String confirmation(List<QuarantinedNode> released, Map<Integer, String> names) {
         return released.isEmpty()
                 ? NONE
                 : released.stream()
-                        .map(entry -> "Requested the release of node " + id(entry) + ".")
+                        .map(entry -> "Requested the release of " + new NodeNames(names).describe(entry.nodeId()) + ".")
                         .collect(Collectors.joining("\n"));
     }
 

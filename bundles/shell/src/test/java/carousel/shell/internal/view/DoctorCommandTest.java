@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.diagnosis.Diagnosis;
+import carousel.api.diagnosis.HealthReport;
+import carousel.api.diagnosis.Problem;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.knet.KnetStatistics;
 import carousel.api.knet.NodeReport;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.Test;
 class DoctorCommandTest implements Node {
     private final List<QuarantinedNode> quarantined = new ArrayList<>();
     private final List<Integer> released = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
     private boolean relaysToNode3;
 
     @Override
@@ -93,7 +97,7 @@ class DoctorCommandTest implements Node {
 
     private Outcome doctor(String... arguments) throws InterruptedException {
         DoctorCommand command = new DoctorCommand();
-        command.node = this;
+        command.health = () -> Diagnosis.of(this).thenApply(diagnosis -> HealthReport.of(diagnosis, problems));
         return ToolRecorder.record(output -> command.run(arguments, output));
     }
 
@@ -115,6 +119,18 @@ class DoctorCommandTest implements Node {
     }
 
     @Test
+    void aServiceThatIsDownIsAFaultButANoteIsNot() throws Exception {
+        problems.add(new Problem(Problem.Severity.NOTE, "standby", "b", "b is in standby.", ""));
+        assertEquals(0, doctor().status());
+        problems.add(new Problem(Problem.Severity.CRITICAL, "singleton_down", "web", "web is down.", "Start it."));
+        Outcome outcome = doctor();
+        assertEquals(2, outcome.status());
+        assertContains(
+                "Faults:\n- CRITICAL: web is down.\n  Start it.\n\nNotes:\n- b is in standby.", outcome.output());
+        assertContains("\"kind\": \"singleton_down\"", doctor("--json").output());
+    }
+
+    @Test
     void printsTheMatrixAndTheFaultsWithAdvice() throws Exception {
         relaysToNode3 = true;
         Outcome outcome = doctor();
@@ -125,7 +141,7 @@ class DoctorCommandTest implements Node {
                 2 b     ?  -   ?
                 """, outcome.output());
         assertContains("""
-                - Traffic between node 1 (a) and node 3 is relayed through node 2.
+                - Traffic between a (id 1) and c is relayed through b.
                   Repair the direct link.""", outcome.output());
     }
 
@@ -149,7 +165,7 @@ class DoctorCommandTest implements Node {
     void releasesByIdByNameOrAll() throws Exception {
         quarantined.add(new QuarantinedNode(2, QuarantinedNode.Reason.FLAPPING, 1));
         quarantined.add(new QuarantinedNode(3, QuarantinedNode.Reason.SLOW, 1));
-        assertEquals("Requested the release of node 3.", quarantine("release", "c"));
+        assertEquals("Requested the release of c (id 3).", quarantine("release", "c"));
         quarantine("release", "2");
         quarantine("release", "all");
         assertEquals(List.of(3, 2, 2, 3), released);
