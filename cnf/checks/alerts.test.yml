@@ -131,3 +131,34 @@ tests:
           - exp_labels: {severity: warning, instance: a, certificate: ca}
             exp_annotations:
               summary: "a: the certificate ca has less than 30 days left"
+  - interval: 10s
+    input_series:
+      - series: 'carousel_problem{instance="a",level="critical",kind="singleton_down",subject="web"}'
+        values: "_x6 1x30"
+      - series: 'carousel_problem{instance="b",level="critical",kind="singleton_down",subject="web"}'
+        values: "_x6 1x30"
+      - series: 'carousel_problem{instance="a",level="warning",kind="restart_needed",node_name="db3"}'
+        values: "_x6 1x30"
+      - series: 'carousel_problem{instance="a",level="note",kind="standby",subject="db1"}'
+        values: "1x36"
+      - series: 'carousel_problem{instance="a",level="warning",kind="relayed",node_name="db1"}'
+        values: "1x36"
+      - series: 'carousel_fault{instance="a",kind="relayed",node="1",peer="2"}'
+        values: "1x36"
+    alert_rule_test:
+      - {eval_time: 80s, alertname: ServiceDown}
+      - eval_time: 2m
+        alertname: ServiceDown
+        exp_alerts:
+          - exp_labels: {severity: critical, kind: singleton_down, subject: web}
+            exp_annotations:
+              summary: "singleton_down: web"
+              description: "Run carousel cluster status to see the cause and the remedy."
+      - {eval_time: 170s, alertname: ClusterProblem}
+      - eval_time: 4m
+        alertname: ClusterProblem
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: restart_needed, node_name: db3}
+            exp_annotations:
+              summary: "restart_needed on db3"
+              description: "Run carousel cluster status to see the cause and the remedy."

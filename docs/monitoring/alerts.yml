@@ -66,6 +66,26 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} is quarantined because it was flapping or slow"
           description: "Run carousel doctor on {{ $labels.instance }}."
+  - name: problems
+    rules:
+      # Every node reports the problems of the whole cluster, so these rules merge the instances. They omit the
+      # problems that have a rule of their own.
+      - alert: ServiceDown
+        expr: max without (instance, level) (carousel_problem{level="critical",kind!="no_quorum"})
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.kind }}{{ with $labels.subject }}: {{ . }}{{ end }}{{ with $labels.node_name }} on {{ . }}{{ end }}"
+          description: "Run carousel cluster status to see the cause and the remedy."
+      - alert: ClusterProblem
+        expr: >
+          max without (instance, level) (carousel_problem{level="warning",kind!="backend_down"}
+          unless on (instance, kind) carousel_fault{kind!="missing"})
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.kind }}{{ with $labels.subject }}: {{ . }}{{ end }}{{ with $labels.node_name }} on {{ . }}{{ end }}"
+          description: "Run carousel cluster status to see the cause and the remedy."
   - name: applications
     rules:
       - alert: ApplicationFailing

@@ -1,17 +1,25 @@
 package carousel.metrics.internal;
 
+import carousel.api.process.ThreadPools;
 import io.prometheus.metrics.exporter.httpserver.HTTPServer;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The HTTP server for {@code /metrics}, {@code /-/healthy} and the {@link NodePages}. */
 final class HttpExporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("METRICS");
+
+    private static final int MAX_THREADS = 10;
+
+    /** The server shuts it down when it closes. */
+    private final ExecutorService threads = ThreadPools.upTo(MAX_THREADS, "carousel-metrics", Duration.ofMinutes(2));
 
     private final HTTPServer server;
 
@@ -29,6 +37,7 @@ final class HttpExporter implements AutoCloseable {
         PrometheusRegistry registry = new PrometheusRegistry();
         collectors.forEach(registry::register);
         server = HTTPServer.builder()
+                .executorService(threads)
                 .hostname(address)
                 .port(port)
                 .authenticator(new HostCheck(address, hosts))

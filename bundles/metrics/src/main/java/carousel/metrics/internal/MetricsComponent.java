@@ -1,6 +1,7 @@
 package carousel.metrics.internal;
 
 import carousel.api.cmap.Cmap;
+import carousel.api.diagnosis.ClusterHealth;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
@@ -45,11 +46,15 @@ public final class MetricsComponent {
     /** Starts the exporters. The component is active only while a node is running. */
     @Activate
     public MetricsComponent(
-            BundleContext bundle, Map<String, Object> properties, @Reference Cmap cmap, @Reference Node node) {
+            BundleContext bundle,
+            Map<String, Object> properties,
+            @Reference Cmap cmap,
+            @Reference Node node,
+            @Reference ClusterHealth health) {
         MetricsSettings settings =
                 MetricsSettings.of(properties, problem -> LOG.error("etc/carousel.metrics.cfg: {}.", problem));
         List<MultiCollector> collectors =
-                collectors(node, cmap, () -> quorum, () -> votequorum, this::satelliteOverview);
+                collectors(node, health, cmap, () -> quorum, () -> votequorum, this::satelliteOverview);
         exporters = HttpExporter.startAll(collectors, new ReadinessCheck(node, () -> quorum), settings);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
@@ -64,6 +69,7 @@ public final class MetricsComponent {
 
     static List<MultiCollector> collectors(
             Node node,
+            ClusterHealth health,
             Cmap cmap,
             Supplier<@Nullable Quorum> quorum,
             Supplier<@Nullable Votequorum> votequorum,
@@ -71,6 +77,7 @@ public final class MetricsComponent {
         return List.of(
                 new MapCollector(cmap),
                 new DiagnosisCollector(node),
+                new ProblemCollector(health),
                 new QuorumCollector(quorum, votequorum),
                 new SatelliteCollector(satellites),
                 new HaClusterCollector(cmap, quorum, votequorum));

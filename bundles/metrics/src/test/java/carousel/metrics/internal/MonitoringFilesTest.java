@@ -89,6 +89,11 @@ class MonitoringFilesTest {
                 new NodeVotes(1, NodeVotes.State.MEMBER, 1, 1, NodeVotes.DeviceFlags.NONE), 1, 1, 1, Set.of(), 0, ""));
         FakeCmap cmap = new FakeCmap().with("runtime.members.1.ip", CmapValue.of("r(0) ip(192.0.2.1)"));
         return MetricsComponent.collectors(
-                FixedNode.withLossyLink(), cmap, () -> quorum, () -> quorum, () -> SatelliteCollectorTest.OVERVIEW);
+                FixedNode.withLossyLink(),
+                ProblemCollectorTest.healthOf(FixedNode.withLossyLink()),
+                cmap,
+                () -> quorum,
+                () -> quorum,
+                () -> SatelliteCollectorTest.OVERVIEW);
     }
 }
