@@ -5,6 +5,7 @@ import { nodeLink } from './nodes.js';
 import { badge, card, faultsFirst, muted, names, table, tag } from './parts.js';
 import { gaps, isLoading, queryMembers } from './queries.js';
 import { searchCard } from './search.js';
+import { modeTags } from './services.js';
 import { mayAct, nameOf } from './state.js';
 
 const TONES = { running: 'good', failed: 'bad', pausing: 'warn', waiting_for_quorum: 'warn' };
@@ -17,7 +18,7 @@ export function applications(view) {
     .sort((a, b) => a.name.localeCompare(b.name));
   const singletons = instances.filter(instance => instance.singleton);
   const singletonRows = [...new Set(singletons.map(instance => instance.name))]
-    .map(name => singletonRow(singletons.filter(instance => instance.name === name)));
+    .map(name => singletonRow(singletons.filter(instance => instance.name === name), view.health.maintenance));
   return [
     h('div.optional', {}, singletons.length > 0
       && card('Singletons', null, table(['Application', 'Runs on', 'Standby nodes', 'Fencing token'], singletonRows))),
@@ -31,11 +32,11 @@ export function applications(view) {
   ];
 }
 
-function singletonRow(instances) {
+function singletonRow(instances, maintenance) {
   const { name, ownerNodeId, fencingToken, waitReason } = instances.find(one => one.ownerNodeId === one.node.id) ?? instances[0];
   const standby = instances.filter(instance => instance.state === 'standby').map(instance => instance.node.name);
   return [
-    name,
+    [name, modeTags(maintenance, name)],
     ownerNodeId ? badge('good', nameOf(ownerNodeId)) : badge('bad', ['no node', h('br'), muted(waitReason)]),
     standby.length ? names(standby) : badge('warn', 'none reported'),
     fencingToken || null,

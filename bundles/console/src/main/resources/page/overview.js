@@ -6,6 +6,7 @@ import { logLevel, nodeLink, nodeState } from './nodes.js';
 import { badge, button, card, count, muted, tag } from './parts.js';
 import { curves, ring, stroke } from './pictures.js';
 import { searchCard } from './search.js';
+import { faultsCard, notesCard, servicesCard, standbyTag } from './services.js';
 import { mayAct, nameOf } from './state.js';
 
 const MAX_PIPS = 40;
@@ -23,16 +24,26 @@ export function verdict(view) {
     view.health.relays.length && 'Some traffic is relayed.',
     !view.settled && 'A new ring is forming.',
   ].filter(Boolean);
-  const words = [`${members.length} of ${count(view.nodes.length, 'node')} in the ring.`, ...troubles].join(' ');
+  const { faults, faultCount, checked, maintenance } = view.health;
+  const words = [
+    `${members.length} of ${count(view.nodes.length, 'node')} in the ring.`,
+    ...troubles,
+    maintenance.standbyNodeIds.length && `In standby: ${maintenance.standbyNodeIds.map(nameOf).join(', ')}.`,
+    faultCount && `${count(faultCount, 'fault')}.`,
+  ].filter(Boolean).join(' ');
   if (!view.votes.quorate) return ['bad', 'No quorum', words];
-  return [troubles.length || view.health.faults.length ? 'warn' : 'good', view.votes.basis === 'NO_PROVIDER' ? 'Running' : 'Quorate', words];
+  const headline = view.votes.basis === 'NO_PROVIDER' ? 'Running' : 'Quorate';
+  if (faults.some(fault => fault.critical)) return ['bad', 'Service down', `${headline}. ${words}`];
+  if (troubles.length || faultCount) return ['warn', headline, words];
+  return checked ? ['good', headline, words] : ['idle', headline, `${words} Checking the services…`];
 }
 
 const isQuarantined = (view, node) => view.health.quarantined.includes(node.id);
 
 export const overview = view => [
-  h('div.optional', {}, view.health.faults.length > 0 && card('Faults', null,
-    view.health.faults.map(({ message, advice }) => h('p', {}, badge('warn', [message, h('br'), muted(advice)]))))),
+  h('div.optional', {}, faultsCard(view.health)),
+  h('div.optional', {}, servicesCard(view.health)),
+  h('div.optional', {}, notesCard(view.health)),
   h('div.pair', {},
     card(`Ring ${view.ring}`, h('ul.legend', {}, stroke('link.good', 'link up'), stroke('link.bad', 'link down')), ring(view)),
     card('Quorum', null, tally(view.votes), h('h3', {}, 'If one more node fails'), forecasts(view))),
@@ -71,7 +82,7 @@ function nodeRow(view, node) {
   const known = [
     [nodeLink(node), node.id === view.self && tag('this node'), node.member && !node.console && tag('no console')],
     node.id >>> 0,
-    nodeState(view, node),
+    [nodeState(view, node), standbyTag(view.health.maintenance, node)],
     view.votes.members[node.id],
   ];
   if (!node.report) return [...known, node.member && muted('not reported'), null, null];

@@ -151,7 +151,7 @@ class ConsoleIT {
         page.awaitText("6 of 6 up normal debug trace Stop Ring messages");
         perform("debug", "Quorum is not affected: 4 votes, 3 needed.", "Set the log level of node4 to debug");
         assertEquals("logging.debug (str) = on", ring.node(4).shell("cmapctl -g logging.debug"));
-        awaitLog(4, "Set the log level of node4 to debug, by admin (shell) from 127.0.0.1 through node 2");
+        awaitLog(4, "Set the log level of node4 to debug, by admin (shell) from 127.0.0.1 through node2");
     }
 
     @Test
@@ -290,9 +290,9 @@ class ConsoleIT {
         // The rows have changed places, which must not leave the focus on another node's button.
         assertEquals(null, page.run("return document.activeElement.ariaLabel"));
         page.inspect("link-fault");
-        assertRejected("Disable link 1 on node3", "Without link 1, node3 could not communicate with node 1.");
+        assertRejected("Disable link 1 on node3", "Without link 1, node3 could not communicate with node1.");
         perform("Enable link 0 on node3", "Quorum is not affected", "Enable link 0");
-        page.awaitText("\u2713 Quorate");
+        ConsoleRing.awaitSoundRing(page);
         assertFalse(ring.logFile(3).substring(known).contains("Members left"));
     }
 
@@ -469,7 +469,7 @@ class ConsoleIT {
         page.press("timeline");
         page.awaitText("node1 crashed or became unreachable node2, node3");
         page.awaitText("node4 stopped cleanly node2, node3");
-        page.awaitText("Stop node4, by admin (shell) from 127.0.0.1 through node 2 node2");
+        page.awaitText("Stop node4, by admin (shell) from 127.0.0.1 through node2 node2");
         page.inspect("departures");
     }
 }

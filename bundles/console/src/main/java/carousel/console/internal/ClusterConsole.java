@@ -4,6 +4,8 @@ import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cpg.Cpg;
 import carousel.api.node.Node;
+import carousel.api.node.NodeNames;
+import carousel.api.process.ThreadPools;
 import carousel.api.quorum.QuorumListener;
 import carousel.console.internal.action.Action;
 import carousel.console.internal.action.ActionPlanner;
@@ -13,7 +15,6 @@ import carousel.console.internal.incident.NodeDiagnostics;
 import carousel.console.internal.query.NodeQueries;
 import carousel.console.internal.query.Query;
 import carousel.console.internal.query.Topic;
-import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.ConsolePeers;
 import carousel.console.internal.support.JsonBytes;
@@ -34,11 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -75,13 +74,8 @@ public final class ClusterConsole {
     private final Map<Cmap, CmapTrack> reloads = new ConcurrentHashMap<>();
     private final SharedCalls sharedCalls = new SharedCalls(System::nanoTime);
     private final Set<Integer> invalidReporters = ConcurrentHashMap.newKeySet();
-    private final ExecutorService handlerThreads = new ThreadPoolExecutor(
-            HANDLER_THREADS,
-            HANDLER_THREADS,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS),
-            Blocking.threads("requests"));
+    private final ExecutorService handlerThreads =
+            ThreadPools.withQueueLimit(HANDLER_THREADS, "carousel-console-requests", MAX_QUEUED_REQUESTS);
     private final NodeServices services;
     private final NodeQueries queries;
     private final ActionRunner actions;
@@ -100,7 +94,7 @@ public final class ClusterConsole {
         actions = new ActionRunner(action -> ActionPlanner.of(action, services), timeline);
         diagnostics = new NodeDiagnostics(services, this::localDetails);
         peers = new ConsolePeers(new RequestHandler(), handlerThreads, TimeUnit.MILLISECONDS.toMicros(clock.millis()));
-        poller = new ClusterPoller(services, sampler, timeline, peers, feed, clock);
+        poller = new ClusterPoller(services, sampler, timeline, peers, feed, () -> queries.secrets()::masked, clock);
         peers.join(cpg);
         quorumListeners = Stream.<QuorumListener>of(timeline, poller)
                 .map(listener -> context.registerService(QuorumListener.class, listener, null))
@@ -185,8 +179,12 @@ public final class ClusterConsole {
         sharedCalls.clear();
         if (action.kind() == Action.Kind.STOP_NODE && action.node() != peers.self()) {
             // The stopped node's own record of the action is lost with its timeline.
-            timeline.add(Timeline.Kind.ACT, false, confirmed.preview().title() + signed.origin(peers.self()));
+            timeline.add(Timeline.Kind.ACT, false, confirmed.preview().title() + signed.origin(nameOf(peers.self())));
         }
+    }
+
+    private String nameOf(int nodeId) {
+        return NodeNames.of(services.status()).name(nodeId);
     }
 
     IncidentArchive.Summary collect(Path file) {
@@ -242,7 +240,7 @@ public final class ClusterConsole {
                 case PREVIEW -> JsonBytes.of(actions.preview(JsonBytes.read(body, Action.class)));
                 case DIAGNOSTICS -> diagnostics.chunk(nodeId, JsonBytes.read(body, Integer.class));
                 case PERFORM -> {
-                    actions.perform(JsonBytes.read(body, Action.Signed.class), nodeId);
+                    actions.perform(JsonBytes.read(body, Action.Signed.class), nameOf(nodeId));
                     yield EMPTY;
                 }
                 default -> throw new ConsoleException("The message type " + kind + " is not a request.");

@@ -1,5 +1,6 @@
 package carousel.console.internal;
 
+import carousel.api.process.ThreadPools;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.web.CertificateWatch;
@@ -76,7 +77,7 @@ public final class WebConsole {
         this.console = console;
         serving = CompletableFuture.supplyAsync(
                 () -> serve(context, properties, servers),
-                task -> Blocking.threads("start").newThread(task).start());
+                task -> ThreadPools.startWhenPossible("carousel-console-start", task));
     }
 
     /** Starts the web server. A failure is logged and does not stop the node. */

@@ -77,8 +77,8 @@ public record Action(Kind kind, int node, String subject, String target) {
     public record Signed(
             Confirmed confirmed, @SerializedName("who") String user) {
         /** Returns the end of a log line or event, which names the origin of the request. */
-        public String origin(int servingNodeId) {
-            return ", by " + user + " through node " + servingNodeId;
+        public String origin(String servingNode) {
+            return ", by " + user + " through " + servingNode;
         }
     }
 

@@ -13,6 +13,7 @@ import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.knet.LinkStatus;
+import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.RingState;
@@ -194,7 +195,7 @@ public final class ActionPlanner {
             if (member != status.nodeId()
                     && status.links().stream()
                             .noneMatch(link -> link.hostId() == member && link.connected() && !lost.test(link))) {
-                throw wouldIsolate(what, "node " + member);
+                throw wouldIsolate(what, NodeNames.of(services.status()).name(member));
             }
         }
     }

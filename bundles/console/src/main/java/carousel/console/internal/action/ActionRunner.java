@@ -25,12 +25,12 @@ public final class ActionRunner {
         return planner.apply(action).preview();
     }
 
-    /** Performs a confirmed action that a user requested in the web console of node {@code servingNodeId}. */
-    public void perform(Action.Signed signed, int servingNodeId) {
+    /** Performs a confirmed action that a user requested in the web console of {@code servingNode}. */
+    public void perform(Action.Signed signed, String servingNode) {
         if (!running.tryAcquire()) {
             throw new ConsoleException("Another action is running on this node. Try again when it has finished.");
         }
-        String by = signed.origin(servingNodeId);
+        String by = signed.origin(servingNode);
         try {
             ActionPlanner.Plan plan = planner.apply(signed.confirmed().action());
             if (!plan.preview().equals(signed.confirmed().preview())) {

@@ -1,10 +1,8 @@
 package carousel.console.internal.support;
 
-import carousel.api.process.DaemonThreads;
 import carousel.text.log.Futures;
 import java.time.Duration;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadFactory;
 
 /** Blocking calls and threads for the console. Console threads wait for the node; the node never waits for them. */
 public final class Blocking {
@@ -25,9 +23,5 @@ public final class Blocking {
                 () -> new ConsoleException(responder + " did not respond within " + timeoutSeconds
                         + " s. The request may still take effect."),
                 interrupt -> new ConsoleException("Interrupted."));
-    }
-
-    public static ThreadFactory threads(String name) {
-        return DaemonThreads.named("carousel-console-" + name);
     }
 }

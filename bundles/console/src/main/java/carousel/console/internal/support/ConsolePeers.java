@@ -131,7 +131,7 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
             return handler.handle(nodeId, kind, body);
         }
         if (!nodes().contains(nodeId)) {
-            throw new ConsoleException("The console of node " + nodeId + " has stopped.");
+            throw new ConsoleException("The node's console has stopped.");
         }
         long number = numbers.incrementAndGet();
         Response response;
@@ -140,11 +140,11 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
             response = Blocking.result(
                             send(kind, nodeId, number, body).thenCompose(sent -> call.result()),
                             TIMEOUT_SECONDS,
-                            "Node " + nodeId)
+                            "The node")
                     .get(nodeId);
         }
         if (response == null) {
-            throw new ConsoleException("Node " + nodeId + " left before it responded.");
+            throw new ConsoleException("The node left before it responded.");
         }
         if (response.kind() == Kind.ERROR) {
             throw new ConsoleException(UTF_8.decode(response.body()).toString());
@@ -189,7 +189,7 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
                     handlerThreads.execute(() -> respond(from, kind, number, body));
             }
         } catch (RejectedExecutionException e) {
-            sendError(from, number, "The console of node " + self() + " is busy; try again.");
+            sendError(from, number, "The node's console is busy; try again.");
         } catch (ConsoleException e) {
             LOG.debug("Dropped a message from node {}: {}", from, e.getMessage());
         }

@@ -1,13 +1,17 @@
 package carousel.console.internal.view;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.diagnosis.ClusterHealth;
 import carousel.api.diagnosis.Diagnosis;
+import carousel.api.diagnosis.HealthReport;
 import carousel.api.node.NodeStatus;
+import carousel.api.process.ThreadPools;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
 import carousel.api.totem.FailoverStatus;
 import carousel.console.internal.support.Blocking;
+import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.ConsolePeers;
 import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.support.NodeServices;
@@ -24,6 +28,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,8 +55,7 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
 
     private record ReceivedReport(long epochMillis, ConsoleReport report) {}
 
-    private final ScheduledExecutorService thread =
-            new ScheduledThreadPoolExecutor(1, Blocking.threads("lookout"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledExecutorService thread = newTimer();
     private final Map<Integer, ReceivedReport> received = new ConcurrentHashMap<>();
     private final AtomicBoolean reportWanted = new AtomicBoolean();
     private final AtomicBoolean publishScheduled = new AtomicBoolean();
@@ -59,6 +64,8 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     private final MembershipHistory membership;
     private final ConsolePeers peers;
     private final ViewFeed feed;
+    private final HealthFeed health;
+    private final Supplier<UnaryOperator<String>> masking;
     private final InstantSource clock;
     private Future<Void> pendingPoll = CompletableFuture.completedFuture(null);
     private long pollSentMillis;
@@ -72,13 +79,24 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
             Timeline timeline,
             ConsolePeers peers,
             ViewFeed feed,
+            Supplier<UnaryOperator<String>> masking,
             InstantSource clock) {
         this.services = services;
         this.sampler = sampler;
         membership = new MembershipHistory(timeline);
         this.peers = peers;
         this.feed = feed;
+        this.masking = masking;
         this.clock = clock;
+        health = new HealthFeed(this::queryHealth, this::publishSoon, System::nanoTime);
+    }
+
+    private CompletableFuture<HealthReport> queryHealth() {
+        try {
+            return services.use(ClusterHealth.class, ClusterHealth::report);
+        } catch (ConsoleException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     public void start() {
@@ -151,7 +169,7 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
                 configuration.nodes(),
                 peers.nodes(),
                 reports,
-                HealthSummary.of(diagnosis)));
+                health.summarise(diagnosis, masking.get())));
     }
 
     /** Handles a request for a report from a node whose console is open in a browser. */
@@ -201,5 +219,11 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
+    }
+
+    private static ScheduledExecutorService newTimer() {
+        ScheduledThreadPoolExecutor timer = ThreadPools.timer("carousel-console-lookout");
+        timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        return timer;
     }
 }

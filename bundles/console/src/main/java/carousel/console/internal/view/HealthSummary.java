@@ -1,34 +1,87 @@
 package carousel.console.internal.view;
 
 import carousel.api.diagnosis.Diagnosis;
+import carousel.api.diagnosis.HealthReport;
+import carousel.api.diagnosis.Problem;
 import carousel.api.knet.Route;
+import carousel.api.maglev.BalancerStatus;
+import carousel.api.maintenance.MaintenanceState;
+import carousel.api.sam.ApplicationStatus;
+import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.QuarantinedNode;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
-/** The most urgent faults, the relayed paths and the ids of the quarantined nodes, as the web console shows them. */
-record HealthSummary(List<Fault> faults, List<Relay> relays, List<Integer> quarantined) {
+/**
+ * The cluster's list of problems and the state of its services, as the web console shows them.
+ *
+ * @param faults the most urgent faults
+ * @param faultCount the number of all faults
+ * @param checked false until the services have reported for the first time
+ * @param quarantined the ids of the quarantined nodes
+ */
+record HealthSummary(
+        List<Fault> faults,
+        int faultCount,
+        List<Fault> notes,
+        boolean checked,
+        List<Relay> relays,
+        List<Integer> quarantined,
+        List<Singleton> singletons,
+        List<BalancerStatus.Floating> floating,
+        MaintenanceState maintenance) {
     private static final int MAX_FAULTS = 20;
 
-    record Fault(String message, String advice) {}
+    record Fault(String message, String advice, boolean critical) {}
 
     /** Node {@code from} sends its packets for node {@code to} through node {@code via}. */
     record Relay(int from, int to, int via) {}
 
-    static HealthSummary of(Diagnosis diagnosis) {
+    record Singleton(String name, int ownerNodeId) {}
+
+    /** @param masking removes the secrets from a message, which can quote an application's output */
+    static HealthSummary of(HealthReport report, boolean isChecked, UnaryOperator<String> masking) {
+        Diagnosis diagnosis = report.diagnosis();
+        List<Problem> faults =
+                report.problems().stream().filter(Problem::isFault).toList();
+        List<Singleton> singletons = new ArrayList<>();
+        for (ApplicationStatus application : report.applications()) {
+            SingletonStatus singleton = application.singleton();
+            if (singleton != null) {
+                singletons.add(new Singleton(application.name(), singleton.ownerNodeId()));
+            }
+        }
         return new HealthSummary(
-                diagnosis.findings().stream()
-                        .filter(finding -> finding.kind().isFault())
-                        .limit(MAX_FAULTS)
-                        .map(finding ->
-                                new Fault(finding.message(), finding.kind().advice()))
-                        .toList(),
+                first(faults, masking),
+                faults.size(),
+                // The diagnosis has only notes about the past, which the timeline shows.
+                first(
+                        report.serviceProblems().stream()
+                                .filter(problem -> !problem.isFault())
+                                .toList(),
+                        masking),
+                isChecked,
                 diagnosis.currentReports().stream()
-                        .flatMap(report -> report.peers().stream()
+                        .flatMap(node -> node.peers().stream()
                                 .filter(peer -> peer.route() == Route.RELAYED)
-                                .map(peer -> new Relay(report.nodeId(), peer.nodeId(), peer.relayNodeId())))
+                                .map(peer -> new Relay(node.nodeId(), peer.nodeId(), peer.relayNodeId())))
                         .toList(),
                 diagnosis.failover().quarantined().stream()
                         .map(QuarantinedNode::nodeId)
-                        .toList());
+                        .toList(),
+                singletons,
+                report.balancer().floating(),
+                report.maintenance());
+    }
+
+    private static List<Fault> first(List<Problem> problems, UnaryOperator<String> masking) {
+        return problems.stream()
+                .limit(MAX_FAULTS)
+                .map(problem -> new Fault(
+                        masking.apply(problem.message()),
+                        masking.apply(problem.advice()),
+                        problem.severity() == Problem.Severity.CRITICAL))
+                .toList();
     }
 }

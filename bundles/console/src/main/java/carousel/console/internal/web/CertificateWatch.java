@@ -1,11 +1,10 @@
 package carousel.console.internal.web;
 
-import carousel.console.internal.support.Blocking;
+import carousel.api.process.ThreadPools;
 import carousel.text.log.Futures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -16,8 +15,7 @@ public final class CertificateWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final Duration WARNING_PERIOD = Duration.ofDays(30);
 
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(Blocking.threads("certificate"));
+    private final ScheduledExecutorService timer = ThreadPools.timer("carousel-console-certificate");
 
     public void start(Instant expiry, InstantSource clock) {
         Futures.ignore(timer.scheduleWithFixedDelay(() -> check(expiry, clock.instant()), 0, 1, TimeUnit.DAYS));

@@ -75,7 +75,7 @@ class ConsolePeersTest {
             group.settle();
             assertEquals(Set.of(), console.nodes());
             assertEquals("1 called 1", call(group, console, 1, () -> {}));
-            assertEquals("The console of node 2 has stopped.", call(group, console, 2, () -> {}));
+            assertEquals("The node's console has stopped.", call(group, console, 2, () -> {}));
 
             rejoins.remove().run();
             group.settle();
@@ -110,6 +110,6 @@ class ConsolePeersTest {
             group.settle();
             assertEquals("1 called 2", call(group, console, 2, () -> {}));
         }
-        assertEquals(Set.of("1 called 2", "Node 2 left before it responded."), results);
+        assertEquals(Set.of("1 called 2", "The node left before it responded."), results);
     }
 }

@@ -1,0 +1,68 @@
+package carousel.console.internal.view;
+
+import carousel.api.diagnosis.Diagnosis;
+import carousel.api.diagnosis.HealthReport;
+import carousel.api.diagnosis.Problem;
+import carousel.text.log.Futures;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a recent health report while a page is open. A report can take seconds, so a view never waits for one. Use it
+ * on one thread.
+ */
+final class HealthFeed {
+    /** With a view every second, this gives a query every two seconds. */
+    private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+
+    private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final Problem UNKNOWN = new Problem(
+            Problem.Severity.WARNING,
+            "node_unresponsive",
+            "",
+            "The state of the services is unknown, because this node does not report it.",
+            "If this lasts, read the node's log.");
+
+    private final Supplier<CompletableFuture<HealthReport>> reports;
+    private final Runnable arrived;
+    private final LongSupplier nanoTime;
+    private @Nullable CompletableFuture<HealthReport> pending;
+    private long askedNanos;
+    private @Nullable HealthReport latest;
+    private long latestAskedNanos;
+    private boolean hasFailed;
+
+    /** @param arrived is called on any thread when a query has completed */
+    HealthFeed(Supplier<CompletableFuture<HealthReport>> reports, Runnable arrived, LongSupplier nanoTime) {
+        this.reports = reports;
+        this.arrived = arrived;
+        this.nanoTime = nanoTime;
+        askedNanos = nanoTime.getAsLong() - MIN_INTERVAL_NANOS;
+    }
+
+    /** Combines a new diagnosis with the latest report, and starts the next query if it is due. */
+    HealthSummary summarise(Diagnosis diagnosis, UnaryOperator<String> masking) {
+        long nowNanos = nanoTime.getAsLong();
+        if (pending != null && pending.isDone()) {
+            hasFailed = pending.isCompletedExceptionally();
+            latest = hasFailed ? null : pending.join();
+            latestAskedNanos = askedNanos;
+            pending = null;
+        }
+        if (pending == null && nowNanos - askedNanos >= MIN_INTERVAL_NANOS) {
+            askedNanos = nowNanos;
+            pending = reports.get();
+            Futures.ignore(pending.whenComplete((report, failure) -> arrived.run()));
+        }
+        if (latest != null && nowNanos - latestAskedNanos < MAX_AGE_NANOS) {
+            return HealthSummary.of(latest.withDiagnosis(diagnosis), true, masking);
+        }
+        return HealthSummary.of(HealthReport.of(diagnosis, hasFailed ? List.of(UNKNOWN) : List.of()), false, masking);
+    }
+}
