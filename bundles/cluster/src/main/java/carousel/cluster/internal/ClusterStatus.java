@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of {@code cluster status}.
+ * The members' versions of the configuration, for {@code cluster status}.
  *
  * @param problems the local node's problems, apart from those in its reply
  */
@@ -38,7 +38,7 @@ public record ClusterStatus(
                                 state(id).equals(CURRENT) && ring.members().contains(id));
     }
 
-    private String state(int nodeId) {
+    public String state(int nodeId) {
         Revision revision = replies.revision();
         MemberReply reply = replies.byNode().get(nodeId);
         if (reply == null) {
@@ -55,13 +55,14 @@ public record ClusterStatus(
         return reply.isUpToDate(revision) && reply.progress().acceptedBallot() == 0 ? CURRENT : "changing";
     }
 
-    private Optional<Long> version(int nodeId) {
+    public Optional<Long> version(int nodeId) {
         return Optional.ofNullable(replies.byNode().get(nodeId))
                 .filter(MemberReply::isOk)
                 .map(reply -> reply.progress().version());
     }
 
-    private List<String> messages() {
+    /** Returns the problems of all members. */
+    public List<String> messages() {
         List<String> messages =
                 new ArrayList<>(replies.messages(replies.byNode().keySet()));
         for (ClusterMember member : replies.revision().members()) {
@@ -71,8 +72,19 @@ public record ClusterStatus(
                         + "(UDP 5405), or remove it.");
             }
         }
+        for (int id : replies.revision().voterIds()) {
+            if (state(id).equals("conflict")) {
+                messages.add(replies.revision().name(id) + ": Its configuration conflicts with this node's. "
+                        + "Remove the node and join it again.");
+            }
+        }
         messages.addAll(problems);
         return messages;
+    }
+
+    /** Returns the votes that the configuration gives the current ring. */
+    public ConfiguredVotes votes() {
+        return ConfiguredVotes.of(replies.revision().text(), ring);
     }
 
     public String text() {

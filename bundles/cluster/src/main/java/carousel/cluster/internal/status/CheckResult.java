@@ -1,0 +1,79 @@
+package carousel.cluster.internal.status;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
+import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The result of {@code cluster status --check}, in the format of a Nagios plugin.
+ *
+ * @param summary the first line, without the level and the performance data
+ * @param details the further lines
+ * @param status the status as JSON
+ */
+record CheckResult(Level level, String summary, String performance, List<String> details, JsonObject status) {
+    enum Level {
+        OK(0),
+        WARNING(1),
+        CRITICAL(2),
+        UNKNOWN(3);
+
+        private final int exitStatus;
+
+        Level(int exitStatus) {
+            this.exitStatus = exitStatus;
+        }
+
+        int exitStatus() {
+            return exitStatus;
+        }
+    }
+
+    static CheckResult unknown(String reason) {
+        return new CheckResult(Level.UNKNOWN, reason.replace('\n', ' '), "", List.of(), new JsonObject());
+    }
+
+    static CheckResult of(Overview overview) {
+        if (overview.health() == null) {
+            return unknown(Overview.UNKNOWN.message());
+        }
+        List<Problem> faults =
+                overview.problems().stream().filter(Problem::isFault).toList();
+        long critical = faults.stream()
+                .filter(fault -> fault.severity() == Severity.CRITICAL)
+                .count();
+        long members =
+                overview.nodes().stream().filter(Overview.NodeRow::isInRing).count();
+        String summary = faults.isEmpty()
+                ? members + " of " + overview.nodes().size() + " nodes in the ring, no faults"
+                : faults.get(0).message() + (faults.size() == 1 ? "" : " (and " + (faults.size() - 1) + " more)");
+        return new CheckResult(
+                critical > 0 ? Level.CRITICAL : faults.isEmpty() ? Level.OK : Level.WARNING,
+                summary,
+                "nodes=" + members + ";;;0;" + overview.nodes().size() + " critical=" + critical + " warning="
+                        + (faults.size() - critical),
+                faults.stream()
+                        .map(fault -> fault.severity() + ": " + (fault.message() + " " + fault.advice()).strip())
+                        .toList(),
+                StatusJson.of(overview));
+    }
+
+    String text() {
+        List<String> lines = new ArrayList<>();
+        lines.add("CAROUSEL " + level + " - " + plain(summary) + (performance.isEmpty() ? "" : " | " + performance));
+        details.forEach(line -> lines.add(plain(line)));
+        return String.join("\n", lines);
+    }
+
+    /** Removes the bars, because Nagios takes everything after one for performance data. */
+    private static String plain(String text) {
+        return Printable.of(text).replace('|', '/');
+    }
+
+    JsonObject json() {
+        return status.with("check", level.name()).with("summary", summary);
+    }
+}
