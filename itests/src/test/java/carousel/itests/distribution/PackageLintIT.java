@@ -62,6 +62,7 @@ class PackageLintIT {
         assertEquals("/etc/carousel/README\n/etc/carousel/jvm.options\n", rpm("-qpc"));
         List<String> files = rpm("-qpl").lines().toList();
         assertTrue(files.containsAll(List.of("/usr/bin/carousel", "/usr/share/carousel")), files::toString);
+        assertTrue(files.contains("/usr/share/bash-completion/completions/carousel"), files::toString);
         // rpmlint 2.4.0 cannot check this, because it compares a program's name with the section of the man page.
         files.stream()
                 .filter(file -> file.startsWith("/usr/bin/"))

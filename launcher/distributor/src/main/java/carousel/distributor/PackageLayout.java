@@ -81,6 +81,7 @@ final class PackageLayout {
                 files.link(MANUAL + "/" + file + ".8.gz", "carousel.8.gz");
             }
         }
+        files.link("usr/share/bash-completion/completions/carousel", "../../carousel/bin/bash-completion.sh");
         files.compressedFile(MANUAL + "/carousel.8.gz", Files.readString(manualPage));
     }
 

@@ -7,6 +7,7 @@ import carousel.shell.internal.log.LogLevels;
 import carousel.text.Printable;
 import carousel.text.command.CallerDirectory;
 import carousel.text.command.CommandSyntax;
+import carousel.text.command.NextWords;
 import carousel.text.command.UsageForm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -73,7 +74,7 @@ final class Completer {
             return List.of();
         }
         List<String> candidates = new ArrayList<>();
-        for (String word : expected(CommandSyntax.of(command.help()), words.subList(1, words.size()), prefix)) {
+        for (String word : NextWords.of(CommandSyntax.of(command.help()), words.subList(1, words.size()), prefix)) {
             if (UsageForm.isLiteral(word)) {
                 candidates.add(word);
             } else {
@@ -95,40 +96,6 @@ final class Completer {
         return commands.get().find(session, name);
     }
 
-    /** Returns the long options, literals and placeholders that may follow the arguments. */
-    private static List<String> expected(CommandSyntax syntax, List<String> arguments, String prefix) {
-        List<String> operands = new ArrayList<>();
-        String pendingValue = "";
-        for (String argument : arguments) {
-            if (!pendingValue.isEmpty()) {
-                pendingValue = "";
-            } else if (argument.startsWith("-")) {
-                pendingValue =
-                        syntax.option(argument).map(CommandSyntax.Option::value).orElse("");
-            } else {
-                operands.add(argument);
-            }
-        }
-        if (!pendingValue.isEmpty()) {
-            return UsageForm.alternatives(pendingValue);
-        }
-        List<UsageForm> forms = syntax.forms().stream()
-                .filter(form -> form.countAccepted(operands) == operands.size())
-                .toList();
-        if (prefix.startsWith("-")) {
-            return syntax.options().stream()
-                    .filter(option -> forms.stream().anyMatch(form -> syntax.allows(form, option)))
-                    .flatMap(option -> option.names().stream())
-                    .filter(name -> name.startsWith("--"))
-                    .toList();
-        }
-        return forms.stream()
-                .flatMap(form -> form.wordAt(operands.size()).stream())
-                .flatMap(word -> UsageForm.alternatives(word).stream())
-                .distinct()
-                .toList();
-    }
-
     private Collection<String> values(String placeholder, List<String> words, String prefix, CommandSession session) {
         return switch (placeholder) {
             case "BUNDLE" -> source.bundleNames();
@@ -148,9 +115,18 @@ final class Completer {
             case "NODE,NODE" -> nodeLists(prefix);
             case "NODE/LINK" -> source.links();
             case "NODEID" -> source.nodeIds();
+            case "SINGLETON" -> applicationNames();
             case "SUBSYSTEM" -> LogLevels.SUBSYSTEMS;
             default -> List.of();
         };
+    }
+
+    private List<String> applicationNames() {
+        String prefix = "stats.sam.";
+        return source.keyNames(true, prefix).stream()
+                .filter(key -> key.endsWith(".state"))
+                .map(key -> key.substring(prefix.length(), key.lastIndexOf('.')))
+                .toList();
     }
 
     /** Returns the files that begin with a path or a file URL. Directories end with a slash. */
