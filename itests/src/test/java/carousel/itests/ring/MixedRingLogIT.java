@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.RingLog;
 import carousel.itests.fixture.Soak;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -166,6 +169,7 @@ class MixedRingLogIT {
     }
 
     private void daemonStops() throws Exception {
+        preventPreemption(ring.cluster().run("env", "2").replaceAll("(?s).* PID=(\\d+).*", "$1"));
         ring.cluster().run("stop", "2");
         ring.awaitRing(1, 3);
         assertLeftCleanly(log, 2);
@@ -176,9 +180,23 @@ class MixedRingLogIT {
 
     private void carouselNodeStops() throws Exception {
         RingLog daemons = new RingLog(ring, 1, 2);
+        preventPreemption(Files.readString(ring.node(3).state().resolve("pid")).strip());
         assertEquals(0, ring.node(3).stop(), () -> ring.node(3).log());
         ring.awaitRing(1, 2);
         assertLeftCleanly(daemons, 3);
+    }
+
+    /**
+     * Gives a node that is about to leave a real-time priority, as nodes have by default. It sends its leave message to
+     * one member after the other. On a shared CPU, the first receiver could otherwise preempt it and form the next ring
+     * before the second one has the message.
+     */
+    private void preventPreemption(String pid) throws Exception {
+        // chrt fails if one of the threads has just ended.
+        Await.until("process " + pid + " has a real-time priority", NamespaceRing.TIMEOUT, () -> {
+            List<String> command = List.of("chrt", "--rr", "--all-tasks", "--pid", "1", pid);
+            return ProgramRun.of(directory, command).status() == 0;
+        });
     }
 
     private static void assertLeftCleanly(RingLog log, int node) throws Exception {
