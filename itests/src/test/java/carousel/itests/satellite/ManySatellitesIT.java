@@ -17,6 +17,8 @@ import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -60,6 +62,15 @@ class ManySatellitesIT {
         }
     }
 
+    /**
+     * Returns the reasons for a satellite's joins and leaves from now on. Earlier ones depend on the host: if it stalls
+     * this JVM for five seconds while all satellites start, their connections time out and they join again.
+     */
+    private static Supplier<List<String>> reasonsFromNow(int satellite) {
+        int earlier = crowd.eventLog(1).reasons(satellite).size();
+        return () -> crowd.eventLog(1).reasons(satellite).stream().skip(earlier).toList();
+    }
+
     /** What {@code carousel:satellites} says on each parent, once all say the same. */
     private static String awaitOneList(int... parents) throws InterruptedException {
         List<String> lists = new ArrayList<>();
@@ -81,7 +92,9 @@ class ManySatellitesIT {
     @Test
     @Order(1)
     void parentsShareSatellitesWithoutAddingThemToTheRing() throws Exception {
-        crowd.awaitSpread(1, 2, 3);
+        assertEquals(Set.of(1, 2, 3), crowd.held().keySet());
+        crowd.spread(1, 2, 3);
+        crowd.awaitMembers(ALL);
         assertRingOfThree();
         awaitOneList(1, 2, 3);
     }
@@ -105,20 +118,21 @@ class ManySatellitesIT {
         RingId before = ring();
         TestSatellite leaving = crowd.satellite(FIRST);
         TestSatellite killed = crowd.satellite(FIRST + 1);
+        Supplier<List<String>> reasonsOfLeaving = reasonsFromNow(FIRST);
+        Supplier<List<String>> reasonsOfKilled = reasonsFromNow(FIRST + 1);
         leaving.stop();
         killed.kill();
         crowd.forget(FIRST);
         crowd.forget(FIRST + 1);
         crowd.awaitMembers(ALL - 2);
-        assertEquals(List.of("JOIN", "PROCDOWN"), crowd.eventLog(1).reasons(FIRST));
-        assertEquals(List.of("JOIN", "NODEDOWN"), crowd.eventLog(1).reasons(FIRST + 1));
         leaving.start();
         killed.start();
         crowd.cluster.awaitSatellites();
         crowd.join(FIRST, leaving.cpg());
         crowd.join(FIRST + 1, killed.cpg());
         crowd.awaitMembers(ALL);
-        assertEquals(List.of("JOIN", "PROCDOWN", "JOIN"), crowd.eventLog(1).reasons(FIRST));
+        assertEquals(List.of("PROCDOWN", "JOIN"), reasonsOfLeaving.get());
+        assertEquals(List.of("NODEDOWN", "JOIN"), reasonsOfKilled.get());
         assertEquals(before, ring());
         assertRingOfThree();
     }
@@ -129,10 +143,15 @@ class ManySatellitesIT {
     void satelliteIsMovedByCommand() throws Exception {
         TestSatellite moved = crowd.satellite(FIRST + 10);
         int next = moved.parent() % 3 + 1;
+        Supplier<List<String>> reasons = reasonsFromNow(moved.id());
         SatelliteCrowd.command(crowd.cluster.node(1), "move", "" + moved.id(), "" + next);
         Await.until("it is moved", SatelliteCrowd.TIMEOUT, () -> moved.parent() == next);
+        Await.until(
+                "it has joined again",
+                SatelliteCrowd.TIMEOUT,
+                () -> reasons.get().contains("JOIN"));
         crowd.awaitMembers(ALL);
-        assertEquals(List.of("JOIN", "LEAVE", "JOIN"), crowd.eventLog(1).reasons(moved.id()));
+        assertEquals(List.of("LEAVE", "JOIN"), reasons.get());
         crowd.send(moved.id(), "moved");
         crowd.awaitLast(moved.id() + " moved");
     }

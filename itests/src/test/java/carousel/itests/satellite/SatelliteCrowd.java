@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -88,10 +89,11 @@ final class SatelliteCrowd implements AutoCloseable {
     /** Waits until all who are left see so many members. */
     void awaitMembers(int count) throws InterruptedException {
         Await.untilAsserted(count + " members", TIMEOUT, () -> {
-            Map<Integer, Integer> seen = new TreeMap<>();
-            notes.values().forEach(listener -> seen.merge(listener.members(), 1, Integer::sum));
+            Map<Integer, List<Integer>> seen = new TreeMap<>();
+            notes.forEach((id, listener) -> seen.computeIfAbsent(listener.members(), unused -> new ArrayList<>())
+                    .add(id));
             if (!seen.keySet().equals(Set.of(count))) {
-                throw new AssertionError("members seen, and by how many: " + seen + "; " + held());
+                throw new AssertionError("numbers of members, and the nodes that see them: " + seen + "; " + held());
             }
         });
     }
