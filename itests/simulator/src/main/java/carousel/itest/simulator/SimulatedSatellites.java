@@ -9,6 +9,7 @@ import carousel.service.satellite.internal.AssembledParent;
 import carousel.text.log.Futures;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -56,6 +57,8 @@ public final class SimulatedSatellites {
     private boolean faulty = true;
     private long messages;
     private BiPredicate<Integer, Integer> isBlocked = (parent, satellite) -> false;
+    private long connectDelayNanos;
+    private int pendingConnects;
 
     /** The effects of the services' messages, by the ring message to which they are attached. */
     final Map<CarrierMessage, List<Consumer<ParentMember>>> effects = new HashMap<>();
@@ -188,6 +191,16 @@ public final class SimulatedSatellites {
         isBlocked = pairs;
     }
 
+    /** Makes each further connection attempt take this much longer. */
+    void delayConnects(Duration delay) {
+        connectDelayNanos = delay.toNanos();
+    }
+
+    /** Returns the number of connection attempts that are under way. */
+    int pendingConnects() {
+        return pendingConnects;
+    }
+
     SimulatedSatellite satellite(int id) {
         return Objects.requireNonNull(satellites.get(id));
     }
@@ -221,7 +234,9 @@ public final class SimulatedSatellites {
 
     /** A parent connects to a satellite. */
     void connect(ParentMember from, int id, AssembledParent.ConnectListener answer) {
-        from.loop.at(time.nowNanos() + 1 + random.nextInt(2_000_000), () -> {
+        pendingConnects++;
+        from.loop.at(time.nowNanos() + connectDelayNanos + 1 + random.nextInt(2_000_000), () -> {
+            pendingConnects--;
             SimulatedSatellite to = satellites.get(id);
             if (to == null || isBlocked.test(from.nodeId(), id)) {
                 answer.failed("connection refused");
