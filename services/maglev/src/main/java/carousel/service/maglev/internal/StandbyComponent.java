@@ -1,11 +1,14 @@
 package carousel.service.maglev.internal;
 
 import carousel.api.maintenance.Maintenance;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Passes the nodes in standby to the balancer, which keeps the last set while the maintenance service is absent. */
 @Component(
@@ -15,9 +18,16 @@ import org.osgi.service.component.annotations.Reference;
 public final class StandbyComponent {
     private final AutoCloseable track;
 
+    /** The service is optional, so that a distribution can have the balancer without the supervisor. */
     @Activate
-    public StandbyComponent(@Reference MaglevComponent maglev, @Reference Maintenance maintenance) {
-        track = maintenance.track(state -> maglev.service().setStandbyNodes(state.standbyNodeIds()));
+    public StandbyComponent(
+            @Reference MaglevComponent maglev,
+            @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+                    @Nullable
+                    Maintenance maintenance) {
+        track = maintenance == null
+                ? () -> {}
+                : maintenance.track(state -> maglev.service().setStandbyNodes(state.standbyNodeIds()));
     }
 
     @Deactivate
