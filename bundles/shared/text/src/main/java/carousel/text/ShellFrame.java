@@ -39,6 +39,18 @@ public record ShellFrame(char type, ByteBuffer payload) {
     /** From the node: completion candidates, one per line. */
     public static final char CANDIDATES = 'L';
 
+    /** From the node: a question for the user. Like {@link #EDIT}, it goes only to a client that has offered it. */
+    public static final char CONFIRM = 'Q';
+
+    /** From the node: the content of a file for the user to edit. */
+    public static final char EDIT = 'D';
+
+    /** To the node: the user has agreed, or has edited the file. The payload is then the file's new content. */
+    public static final char ACCEPT = 'Y';
+
+    /** To the node: the user has not agreed, or the editor has failed. */
+    public static final char DECLINE = 'N';
+
     public static final int MAX_PAYLOAD_BYTES = 1 << 20;
 
     private static final int HEADER_BYTES = 5;

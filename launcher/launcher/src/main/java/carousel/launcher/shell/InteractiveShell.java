@@ -34,6 +34,7 @@ final class InteractiveShell {
                     .println(connection.version() + " on " + connection.nodeName()
                             + "; type \"help\" for the commands, or press Ctrl-D to exit");
             LineReader reader = reader(terminal);
+            connection.offer(new Dialogue(prompt -> answer(terminal, prompt), System.getenv()));
             TerminalRunner run = new TerminalRunner(connection, terminal);
             String line = next(reader);
             while (line != null && !line.strip().matches("exit|logout")) {
@@ -42,6 +43,15 @@ final class InteractiveShell {
                 }
                 line = next(reader);
             }
+        }
+    }
+
+    /** Reads the answer to a question with another line editor, which keeps it out of the history. */
+    private static String answer(Terminal terminal, String prompt) {
+        try {
+            return LineReaderBuilder.builder().terminal(terminal).build().readLine(prompt);
+        } catch (UserInterruptException | EndOfFileException e) {
+            return "";
         }
     }
 

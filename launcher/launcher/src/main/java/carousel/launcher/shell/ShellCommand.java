@@ -119,6 +119,10 @@ public final class ShellCommand implements Callable<Integer> {
     private int connectAndRun(Path directory) throws IOException, NodeAbsentException {
         try (ShellConnection connection = ShellConnection.open(directory)) {
             wasConnected = true;
+            // Other tools save the exchange, and the interactive shell prompts with its line editor.
+            if (tool == null ? line != null || !interactive : tool.matches("(carousel:)?cluster")) {
+                connection.offer(new Dialogue(interactive ? Dialogue::readStandardInput : null, System.getenv()));
+            }
             if (tool != null) {
                 return interactive && VIEWS.contains(tool)
                         ? onTerminal(connection, tool, ToolRunner.command(tool, arguments))

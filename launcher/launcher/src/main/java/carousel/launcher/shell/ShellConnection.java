@@ -13,12 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A connection to the shell of a running node. Not thread-safe, except for {@link #interrupt} and {@link #close}. */
 public final class ShellConnection implements AutoCloseable {
     private final SocketChannel channel;
     private final String version;
     private final String nodeName;
+    private @Nullable Dialogue dialogue;
 
     private ShellConnection(SocketChannel channel) throws IOException {
         this.channel = channel;
@@ -77,18 +79,42 @@ public final class ShellConnection implements AutoCloseable {
         return nodeName;
     }
 
+    /** Lets the following commands ask questions and run the editor. */
+    void offer(Dialogue newDialogue) throws IOException {
+        dialogue = newDialogue;
+        execute(newDialogue.variables(), OutputStream.nullOutputStream(), System.err);
+    }
+
     /**
      * Runs a command line and forwards its output as it arrives. Blocks until the command has finished.
      *
      * @return the exit status: 0 for success, 1 for failure, 127 if the command is unknown, 130 if it was interrupted
      */
     public int execute(String line, OutputStream output, OutputStream errors) throws IOException {
+        int status = -1;
+        try {
+            status = exchange(line, output, errors);
+            return status;
+        } finally {
+            if (dialogue != null) {
+                dialogue.finish(status == 0, errors);
+            }
+        }
+    }
+
+    private int exchange(String line, OutputStream output, OutputStream errors) throws IOException {
         send(ShellFrame.ofText(ShellFrame.EXECUTE, line));
         while (true) {
             ShellFrame frame = receive();
             switch (frame.type()) {
                 case ShellFrame.OUTPUT -> print(frame, output);
                 case ShellFrame.ERROR -> print(frame, errors);
+                case ShellFrame.CONFIRM, ShellFrame.EDIT -> {
+                    if (dialogue == null) {
+                        throw unexpected(frame);
+                    }
+                    send(dialogue.respond(frame, errors));
+                }
                 case ShellFrame.STATUS -> {
                     return frame.number();
                 }

@@ -4,6 +4,7 @@ import carousel.shell.internal.command.FailureMessages;
 import carousel.shell.internal.interpreter.CommandResolver;
 import carousel.shell.internal.interpreter.Interpreter;
 import carousel.text.ShellFrame;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ExitStatus;
 import carousel.text.command.ToolOutput;
@@ -33,6 +34,7 @@ final class CommandRunner implements Runnable {
     private final CommandProcessor processor;
     private final Supplier<CommandResolver> commands;
     private final FrameWriter writer;
+    private final ClientRequests client;
     private final BlockingQueue<String> lines = new ArrayBlockingQueue<>(MAX_QUEUED_LINES);
     private final Object lock = new Object();
 
@@ -57,7 +59,13 @@ final class CommandRunner implements Runnable {
         this.writer = writer;
         this.out = writer.stream(ShellFrame.OUTPUT);
         this.err = writer.stream(ShellFrame.ERROR);
+        this.client = new ClientRequests(writer);
         this.session = processor.createSession(InputStream.nullInputStream(), out, err);
+        session.put(Caller.CLIENT, client);
+    }
+
+    ClientRequests client() {
+        return client;
     }
 
     /** Returns the current session, for tab completion. */
@@ -148,6 +156,7 @@ final class CommandRunner implements Runnable {
                 next.put(name.toString(), before.get(name.toString()));
             }
         }
+        next.put(Caller.CLIENT, client);
         next.currentDir(before.currentDir());
         synchronized (lock) {
             session = next;

@@ -73,6 +73,7 @@ final class ShellClientHandler implements Runnable {
                 List<String> candidates = completer.complete(frame.text(), cursor, runner.session());
                 writer.send(ShellFrame.CANDIDATES, String.join("\n", candidates));
             }
+            case ShellFrame.ACCEPT, ShellFrame.DECLINE -> runner.client().receive(frame);
             case ShellFrame.INTERRUPT -> runner.interrupt();
             default -> throw new IOException("unknown frame type " + frame.type());
         }

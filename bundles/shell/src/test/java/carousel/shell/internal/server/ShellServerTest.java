@@ -104,6 +104,24 @@ class ShellServerTest {
     }
 
     @Test
+    void asksOnlyAClientThatHasOfferedToAnswer() throws Exception {
+        ShellClient client = served();
+        assertEquals(new Outcome(0, "false\n", ""), client.execute("ask"));
+        client.execute("tool_dialogue=terminal");
+        client.send('X', "ask");
+        assertEquals("QSure?", client.next());
+        client.send('I', "");
+        assertEquals(130, client.outcome().status());
+        client.send('Y', ""); // This answers the interrupted command.
+        for (char answer : new char[] {'N', 'Y'}) {
+            client.send('X', "ask");
+            assertEquals("QSure?", client.next());
+            client.send(answer, "");
+            assertEquals(new Outcome(0, (answer == 'Y') + "\n", ""), client.outcome());
+        }
+    }
+
+    @Test
     void resultsAreFormattedAsGogoDoes() throws Exception {
         ShellClient client = served();
         assertEquals(new Outcome(0, "one\nzwei \u00e4\n", ""), client.execute("answer"));

@@ -1,12 +1,16 @@
 package carousel.shell.internal.server;
 
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.apache.felix.service.command.CommandSession;
 
 /** Gogo commands for the shell server's tests. */
 public final class TestCommands {
-    static final String[] FUNCTIONS = {"say", "complain", "answer", "silent", "fail", "block", "flood", "deaf", "many"};
+    static final String[] FUNCTIONS = {
+        "say", "complain", "answer", "silent", "fail", "block", "flood", "deaf", "many", "ask"
+    };
 
     final CountDownLatch entered = new CountDownLatch(1);
     final CountDownLatch interrupted = new CountDownLatch(1);
@@ -25,6 +29,10 @@ public final class TestCommands {
     }
 
     public void silent() {}
+
+    public void ask(CommandSession session) {
+        System.out.println(new Caller(session::get).confirm("Sure?"));
+    }
 
     public void fail(String how) throws CommandFailure {
         switch (how) {
