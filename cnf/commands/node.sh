@@ -270,7 +270,7 @@ unlisted_tool() {
 
 cluster() {
     case ${1:-} in
-        "" | init | join | -h | --help)
+        "" | init | join | restore | -h | --help)
             build_distribution standard
             exec "$distribution/bin/carousel" cluster "$@"
             ;;

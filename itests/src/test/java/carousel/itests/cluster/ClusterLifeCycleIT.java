@@ -54,6 +54,7 @@ class ClusterLifeCycleIT {
         try {
             growsWithoutLosingQuorum();
             rejectsBadFiles();
+            rejectsAnOlderCopyAndRollsBack();
             changesLinksAndKeyWithoutANewRing();
             finishesRotationOfKilledInitiator();
             worksWithPcsAndCorosync();
@@ -90,15 +91,35 @@ class ClusterLifeCycleIT {
     private void rejectsBadFiles() throws Exception {
         String before = cluster.sharedText(2);
         cluster.assertFails(1, apply("token: 5000", "token: soon"), "soon");
-        cluster.assertFails(1, apply("127.0.0.3", "127.0.0.9"), "different address");
+        cluster.assertFails(1, apply("127.0.0.3", "127.0.0.9"), "gives node3 (id 3) a different address");
         cluster.assertFails(1, apply("cluster_name: carousel", "cluster_name: other"), "cannot be changed at run-time");
         cluster.assertFails(
                 1, apply("token: 5000", "interface {\nlinknumber: 0\nmcastport: 6000\n}"), "port of link 0");
         cluster.assertFails(1, apply("logging {", "sam {\napplication {\nname: web\n}\n}\nlogging {"), "command");
+        String application = "sam {\napplication {\nname: web\n%s\n}\n}\nlogging {";
+        cluster.assertFails(
+                1,
+                apply("logging {", application.formatted("command: /bin/slepe")),
+                "node1, node2, node3 would reject application web");
+        cluster.assertFails(
+                1, apply("logging {", application.formatted("command: /bin/true\ncolour: red")), "unknown to Carousel");
         cluster.assertFails(1, apply("quorum {", "quorum {\nexpected_votes: 9"), "would lose quorum");
         cluster.assertFails(
                 1, "add-link '1=192.0.2.1' '2=192.0.2.2' '3=192.0.2.3' --dry-run", "not an address of this node");
         assertEquals(before, cluster.sharedText(2));
+    }
+
+    private void rejectsAnOlderCopyAndRollsBack() throws Exception {
+        String before = cluster.sharedText(1);
+        Path older = Files.writeString(
+                directory.resolve("older.conf"),
+                Files.readString(cluster.configuration(2)).replace("to_syslog: yes", "to_syslog: no"));
+        cluster.run(1, apply("token: 5000", "token: 5500"));
+        cluster.assertFails(2, "apply " + older, "+ totem.token: 5500");
+        assertContains(cluster.run(3, "history"), "join node2");
+        assertContains(cluster.run(3, "diff --json"), "\"old\": \"5000\", \"new\": \"5500\"");
+        assertContains(cluster.run(3, "rollback --json"), "\"result\": \"applied\"");
+        assertEquals(before.replace("config_version: 6", "config_version: 8"), cluster.sharedText(1));
     }
 
     private long formedRings() {
@@ -193,6 +214,8 @@ class ClusterLifeCycleIT {
         assertFalse(cluster.node(1).log().substring(logLength).contains("non-primary"), "node 1 lost quorum");
         cluster.node(2).kill();
         cluster.node(1).awaitMembers(ManagedCluster.TIMEOUT, 1);
+        cluster.assertFails(1, "rollback", "no quorum");
+        cluster.assertFails(1, "history", "add --force");
         cluster.assertFails(1, "remove node2", "remove --force node2");
         cluster.run(1, "remove --force node2");
         cluster.awaitAgreement(1);

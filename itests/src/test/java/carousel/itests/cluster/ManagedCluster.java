@@ -115,6 +115,11 @@ final class ManagedCluster {
         return node(id).shell("cluster " + arguments);
     }
 
+    /** Returns the command line with which an administrator runs a subcommand on a node. */
+    String commandLine(int id, String arguments) {
+        return DISTRIBUTION.resolve("bin/carousel") + " cluster --state " + node(id).state() + " " + arguments;
+    }
+
     void assertFails(int id, String arguments, String reason) {
         String message =
                 assertThrows(IOException.class, () -> run(id, arguments)).toString();

@@ -1,7 +1,5 @@
 package carousel.cluster.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import carousel.api.cfg.Cfg;
 import carousel.api.config.AddressText;
 import carousel.api.config.ClusterConfiguration;
@@ -9,34 +7,37 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
-import carousel.api.config.SectionValidator;
+import carousel.api.node.NodeNames;
 import carousel.cluster.internal.net.LocalAddresses;
+import carousel.cluster.internal.protocol.NodeRuntime.Validation;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Revision;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketException;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import org.osgi.framework.Bundle;
-import org.osgi.framework.wiring.BundleWiring;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Validates a proposed corosync.conf with the code that a start and a reload use, and against the state of the links.
  */
 record CandidateCheck(NodeServices services, NodeStore store) {
-    /** Returns the warnings that the running configuration does not have. */
-    List<String> run(ConfigText text, Path keyFile, Set<Integer> ring, boolean isForced) throws ClusterException {
+    /** Corosync's words for a changed link. The reader follows them with its own explanation. */
+    private static final Pattern COROSYNC_WORDING =
+            Pattern.compile(".*(Internal value was NOT changed|Cannot configure new interface definitions).*");
+
+    /** Returns the warnings that the running configuration does not have, and the findings of the bundles. */
+    Validation run(ConfigText text, Path keyFile, Set<Integer> ring, boolean isForced) throws ClusterException {
         ClusterConfiguration running = services.running();
         ConfigurationReader reader = services.get(ConfigurationReader.class);
         // Writing next to the real files shows that both directories are writable, and includes the same uidgid.d.
@@ -50,22 +51,22 @@ record CandidateCheck(NodeServices services, NodeStore store) {
             store.disk().write(candidate, checked.bytes(), NodeStore.PRIVATE);
             checkPorts(running, reader.read(candidate, services.nodeName()));
             ReloadPlan plan = reader.reread(withFile(running, candidate), services.nodeName());
-            List<String> warnings = new ArrayList<>(check(plan, ring, isForced));
-            plan.next().warnings().stream()
-                    .filter(warning -> !running.warnings()
-                            .contains(warning.replace(
-                                    candidate.toString(), running.file().toString())))
-                    .forEach(warnings::add);
-            return warnings.stream().map(rename).toList();
+            Validation result = check(plan, ring, isForced);
+            return new Validation(result.warnings().stream().map(rename).toList(), result.findings());
         } catch (ConfigurationException e) {
-            throw new ClusterException(rename.apply(String.valueOf(e.getMessage())));
+            throw new ClusterException(rename.apply(String.valueOf(e.getMessage()))
+                    .lines()
+                    .filter(COROSYNC_WORDING.asMatchPredicate().negate())
+                    .collect(Collectors.joining("\n")));
+        } catch (ClusterException e) {
+            throw new ClusterException(rename.apply(e.reason()));
         } finally {
             store.disk().delete(candidate);
             store.disk().delete(candidateKey);
         }
     }
 
-    private List<String> check(ReloadPlan plan, Set<Integer> ring, boolean isForced) throws ClusterException {
+    private Validation check(ReloadPlan plan, Set<Integer> ring, boolean isForced) throws ClusterException {
         List<String> warnings = new ArrayList<>();
         for (String notice : plan.notices()) {
             // Unlike the section system, the other read-only keys must be equal on all running nodes.
@@ -76,13 +77,17 @@ record CandidateCheck(NodeServices services, NodeStore store) {
         }
         checkNewLinks(plan);
 
-        List<String> mistakes = new ArrayList<>(sectionMistakes(plan));
-        mistakes.addAll(lostPeers(plan, ring));
+        SectionReview review = new SectionReview(plan.running(), plan.next());
+        Stream.of(services.context().getBundles()).forEach(review::run);
+        warnings.addAll(review.warnings());
+        List<String> mistakes = new ArrayList<>(lostPeers(plan, ring));
+        // A removal edits only the nodelist. A priority or tunnel that it leaves behind must not prevent it.
+        (plan.removedNodes().isEmpty() ? mistakes : warnings).addAll(review.mistakes());
         if (!mistakes.isEmpty() && !isForced) {
             throw new ClusterException(String.join("\n", mistakes) + "\nUse --force to make the change anyway.");
         }
         warnings.addAll(mistakes);
-        return warnings;
+        return new Validation(warnings, review.findings());
     }
 
     private static void checkNewLinks(ReloadPlan plan) throws ClusterException {
@@ -127,39 +132,10 @@ record CandidateCheck(NodeServices services, NodeStore store) {
                 .filter(peer -> !peer.local() && ring.contains(peer.nodeId()))
                 .filter(peer ->
                         peer.links().stream().noneMatch(link -> link.connected() && links.contains(link.linkNumber())))
-                .map(peer -> "No remaining link to node " + peer.nodeId() + " is connected; see \"carousel links\".")
+                .map(peer ->
+                        "No remaining link to " + NodeNames.of(plan.running()).describe(peer.nodeId())
+                                + " is connected; see \"carousel links\".")
                 .toList();
-    }
-
-    /** Returns the new mistakes in sections such as sam and maglev, which a reload would only log. */
-    private List<String> sectionMistakes(ReloadPlan plan) {
-        List<String> mistakes = new ArrayList<>();
-        for (Bundle bundle : services.context().getBundles()) {
-            BundleWiring wiring = bundle.adapt(BundleWiring.class);
-            URL list = wiring == null ? null : bundle.getEntry("META-INF/services/" + SectionValidator.class.getName());
-            if (list == null) {
-                continue;
-            }
-            try (InputStream in = list.openStream()) {
-                for (String name : new String(in.readAllBytes(), UTF_8)
-                        .lines()
-                        .map(line -> line.replaceFirst("#.*", "").strip())
-                        .filter(line -> !line.isEmpty())
-                        .toList()) {
-                    SectionValidator validator = bundle.loadClass(name)
-                            .asSubclass(SectionValidator.class)
-                            .getConstructor()
-                            .newInstance();
-                    List<String> known = validator.validate(plan.running());
-                    validator.validate(plan.next()).stream()
-                            .filter(mistake -> !known.contains(mistake))
-                            .forEach(mistakes::add);
-                }
-            } catch (IOException | ReflectiveOperationException | RuntimeException e) {
-                mistakes.add("The bundle " + bundle.getSymbolicName() + " cannot check its sections: " + e);
-            }
-        }
-        return mistakes;
     }
 
     private static ClusterConfiguration withFile(ClusterConfiguration running, Path file) {

@@ -18,8 +18,10 @@ import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.LocalDisk;
 import carousel.cluster.internal.store.MemberState;
 import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Origin;
 import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.Revision;
+import carousel.cluster.internal.store.RevisionHistory;
 import carousel.tls.NodeIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,7 +132,8 @@ public final class ClusterComponent implements QuorumListener {
      *
      * @param token a token from the member at {@code address}, or null on the first node
      */
-    public synchronized void adopt(String address, @Nullable JoinToken token, int port) throws ClusterException {
+    public synchronized void adopt(String address, @Nullable JoinToken token, int port, String user)
+            throws ClusterException {
         if (node != null) {
             throw new ClusterException("This node is already managed. To start over, delete " + store.directory()
                     + " and restart the node.");
@@ -154,17 +157,20 @@ public final class ClusterComponent implements QuorumListener {
         NodeIdentity identity = NodeIdentity.generate();
         Revision revision = Revision.first(
                 text, key, new ClusterMember(nodeId, identity.fingerprint(), ClusterMember.Role.VOTER), port);
+        revision = revision.with(Origin.now(revision.name(nodeId), user, "adopt"));
         if (token != null) {
             try (JoinClient client = new JoinClient(address, port, token, identity)) {
                 revision = client.request(
                                 AdmissionRequest.Kind.ADOPT,
                                 revision.name(nodeId),
                                 List.of(),
-                                Edits.filesDigest(text, key))
+                                Edits.filesDigest(text, key),
+                                user)
                         .granted();
             }
         }
         store.disk().delete(store.tokenFile());
+        new RevisionHistory(store).clear();
         start(store.save(
                 MemberState.initial(new MemberState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision)));
     }

@@ -4,6 +4,7 @@ import carousel.cluster.internal.net.AdmissionReply;
 import carousel.cluster.internal.net.AdmissionRequest;
 import carousel.cluster.internal.net.TlsConnection;
 import carousel.cluster.internal.net.TlsListener;
+import carousel.cluster.internal.protocol.Change;
 import carousel.cluster.internal.protocol.ChangeOptions;
 import carousel.cluster.internal.protocol.Edits;
 import carousel.cluster.internal.protocol.NodeRuntime;
@@ -13,8 +14,6 @@ import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Revision;
 import carousel.text.Printable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,9 +28,8 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
             AdmissionRequest request = connection.receive(AdmissionRequest::read, AdmissionRequest.MAX_BYTES);
             node.tokens().check(request.secret());
             authenticated.run();
-            boolean isPrivate =
-                    !Files.getPosixFilePermissions(store.configuration()).contains(PosixFilePermission.OTHERS_READ);
-            if (request.kind() == AdmissionRequest.Kind.PREVIEW) {
+            boolean isPrivate = store.isPrivate();
+            if (request.kind().isPreview()) {
                 Revision preview = edit(node.participant().committed(), request, connection.fingerprint());
                 connection.send(new AdmissionReply(preview.withKey(Bytes.EMPTY), isPrivate, ""));
                 request = connection.receive(AdmissionRequest::read, AdmissionRequest.MAX_BYTES);
@@ -46,7 +44,19 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
     private Revision admit(AdmissionRequest request, String fingerprint) throws ClusterException {
         node.tokens().use(request.secret());
         try {
-            Revision revision = node.change(base -> edit(base, request, fingerprint), ChangeOptions.NONE, line -> {});
+            String action = request.kind() == AdmissionRequest.Kind.ADOPT
+                    ? "adopt "
+                    : request.kind().isReplacement() ? "join --replace " : "join ";
+            Change change = Change.of(
+                    base -> edit(base, request, fingerprint),
+                    ChangeOptions.NONE,
+                    request.user(),
+                    action + request.name());
+            Revision revision = node.change(
+                            request.kind().isReplacement() ? change.with(Change.Condition.NO_OLDER_NODES) : change,
+                            line -> {},
+                            line -> {})
+                    .next();
             LOG.info("Admitted node {} to the cluster with a join token", Printable.of(request.name()));
             return revision;
         } catch (ClusterException e) {
@@ -64,13 +74,23 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
         if (base.trusts(fingerprint)) {
             throw new ClusterException("This node is already a member.");
         }
-        return request.kind() == AdmissionRequest.Kind.ADOPT
-                ? Edits.adopt(base, request.name(), request.filesDigest(), fingerprint)
-                : Edits.join(
+        List<String> addresses = List.of(request.addresses().split(",", -1));
+        return switch (request.kind()) {
+            case ADOPT -> Edits.adopt(base, request.name(), request.filesDigest(), fingerprint);
+            case PREVIEW, JOIN ->
+                Edits.join(
                         base,
                         request.name(),
-                        List.of(request.addresses().split(",", -1)),
+                        addresses,
                         fingerprint,
                         host.ring().members());
+            case PREVIEW_REPLACE, REPLACE ->
+                Edits.replace(
+                        base,
+                        request.name(),
+                        request.addresses().isEmpty() ? List.of() : addresses,
+                        fingerprint,
+                        host.ring().members());
+        };
     }
 }

@@ -7,9 +7,10 @@ import carousel.cluster.internal.net.TlsConnection;
 import carousel.cluster.internal.net.TlsListener;
 import carousel.cluster.internal.net.TlsNetwork;
 import carousel.cluster.internal.net.Tokens;
+import carousel.cluster.internal.protocol.Change;
 import carousel.cluster.internal.protocol.ChangeCoordinator;
-import carousel.cluster.internal.protocol.ChangeOptions;
 import carousel.cluster.internal.protocol.ChangeParticipant;
+import carousel.cluster.internal.protocol.ChangeResult;
 import carousel.cluster.internal.protocol.MemberReplies;
 import carousel.cluster.internal.protocol.MemberReply;
 import carousel.cluster.internal.protocol.MemberRequest;
@@ -149,27 +150,43 @@ public final class ManagedNode implements AutoCloseable {
         return reply;
     }
 
-    public Revision change(ChangeCoordinator.Edit edit, ChangeOptions options, Consumer<String> output)
+    /** Makes a change; see {@link ChangeCoordinator#change}. */
+    public ChangeResult change(Change change, Consumer<String> preview, Consumer<String> output)
             throws ClusterException {
         if (!commandPermit.tryAcquire()) {
             throw new ClusterException(ChangeParticipant.CONCURRENT_CHANGE);
         }
         try {
+            return coordinate(() -> coordinator.change(change, preview, output));
+        } finally {
+            commandPermit.release();
+            recovery.within(GRACE_MILLIS);
+        }
+    }
+
+    /** Returns the newest revision of the cluster; see {@link ChangeCoordinator#newest}. */
+    public Revision newest(boolean isForced, String advice) throws ClusterException {
+        return coordinate(() -> coordinator.newest(isForced, advice));
+    }
+
+    private interface Operation<T> {
+        T run() throws ClusterException;
+    }
+
+    private <T> T coordinate(Operation<T> operation) throws ClusterException {
+        try {
             if (!coordinatorLock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new ClusterException(ChangeParticipant.CONCURRENT_CHANGE);
-            }
-            try {
-                return coordinator.change(edit, options, output);
-            } finally {
-                coordinatorLock.unlock();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClusterException("The command was interrupted. Nothing was changed.");
+        }
+        try {
+            return operation.run();
         } finally {
+            coordinatorLock.unlock();
             network.disconnect();
-            commandPermit.release();
-            recovery.within(GRACE_MILLIS);
         }
     }
 
@@ -191,6 +208,8 @@ public final class ManagedNode implements AutoCloseable {
                                     + " If they all have new addresses or joined after this node stopped, remove this "
                                     + "node there and join it again with --force."
                             : "");
+            firstRecovery.countDown(); // The node's start does not wait for the history.
+            coordinator.completeHistory(status);
         } catch (ClusterException e) {
             report(e.reason());
         } finally {

@@ -62,7 +62,7 @@ record OsgiNodeRuntime(NodeServices services, NodeStore store) implements NodeRu
     }
 
     @Override
-    public List<String> validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException {
+    public Validation validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException {
         OtherManagers.check(store, keyFile);
         OtherManagers.checkHeader(text, "the new file");
         return new CandidateCheck(services, store).run(text, keyFile, ring().members(), isForced);

@@ -97,10 +97,10 @@ public class JoinListenerTest {
         try (JoinClient client = new JoinClient(ADDRESS, port, token, NodeIdentity.generate())) {
             assertEquals(
                     Bytes.EMPTY,
-                    client.request(AdmissionRequest.Kind.PREVIEW, name, List.of(address), "")
+                    client.request(AdmissionRequest.Kind.PREVIEW, name, List.of(address), "", "tester")
                             .granted()
                             .key());
-            return client.request(AdmissionRequest.Kind.JOIN, name, List.of(address), "")
+            return client.request(AdmissionRequest.Kind.JOIN, name, List.of(address), "", "tester")
                     .granted();
         }
     }

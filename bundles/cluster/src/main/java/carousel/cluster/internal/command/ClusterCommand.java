@@ -4,23 +4,12 @@ import carousel.cluster.internal.ClusterComponent;
 import carousel.cluster.internal.ClusterStatus;
 import carousel.cluster.internal.ManagedNode;
 import carousel.cluster.internal.net.JoinToken;
-import carousel.cluster.internal.protocol.ChangeCoordinator;
-import carousel.cluster.internal.protocol.ChangeOptions;
-import carousel.cluster.internal.protocol.Edits;
-import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
-import carousel.cluster.internal.store.ConfigText;
-import carousel.cluster.internal.store.ListedNode;
-import carousel.cluster.internal.store.MemberState;
 import carousel.cluster.internal.store.Revision;
 import carousel.text.Json.JsonObject;
-import carousel.text.Printable;
-import carousel.text.command.CallerDirectory;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
-import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -30,8 +19,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The shell command {@code carousel:cluster}. {@link SetupProgram} has the subcommands that need no running node. */
 @Component(
@@ -39,7 +26,6 @@ import org.slf4j.LoggerFactory;
         service = ClusterCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=cluster"})
 public final class ClusterCommand {
-    private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final ClusterComponent component;
@@ -58,47 +44,23 @@ public final class ClusterCommand {
             output.accept(ClusterSyntax.HELP);
             return;
         }
+        CommandContext context = new CommandContext(line, session::get, terminal, component);
         try {
             switch (line.subcommand()) {
-                case "init", "join" ->
+                case "init", "join", "restore" ->
                     throw new ClusterException("Run \"carousel cluster " + line.subcommand()
                             + "\" outside the node's shell, with all options after it.");
                 case "status" -> status(line.has("--wait"), line.isJson(), output);
                 case "token" -> token(line, output);
-                case "adopt" -> adopt(line, output);
-                default -> change(line, CallerDirectory.of(session::get), output);
+                case "adopt" -> adopt(line, context.caller().user(), output);
+                case "history" -> new HistoryCommands(context).history();
+                case "diff" -> new HistoryCommands(context).diff();
+                case "backup" -> new HistoryCommands(context).backup();
+                default -> new ChangeCommands(context).run();
             }
         } catch (ClusterException e) {
             throw new CommandFailure(ClusterSyntax.printable(e.reason()));
         }
-    }
-
-    private void change(CommandLine line, Path directory, Consumer<String> output)
-            throws ClusterException, CommandFailure {
-        ManagedNode node = component.node();
-        MemberState.Local local = node.participant().state().local();
-        List<String> operands = line.operands();
-        ChangeOptions options = new ChangeOptions(line.has("--dry-run"), line.has("--force"), line.has("--overwrite"));
-        ChangeCoordinator.Edit edit = switch (line.subcommand()) {
-            case "remove" -> base -> Edits.remove(base, operands, local.nodeId());
-            case "add-link" -> base -> Edits.addLink(base, operands);
-            case "remove-link" -> {
-                int link = (int) line.parseNumber("NUMBER", operands.get(0), 0, ListedNode.MAX_LINKS - 1);
-                yield base -> Edits.removeLink(base, link);
-            }
-            case "rotate-key" ->
-                base -> Edits.rotateKey(base, Bytes.random(new SecureRandom(), Revision.KEY_BYTES), options.isForced());
-            default -> {
-                ConfigText text = component.store().readText(directory.resolve(operands.get(0)));
-                yield base -> Edits.apply(base, text, local.keyFile());
-            }
-        };
-        if (!options.isDryRun()) {
-            LOG.info(
-                    "Running \"cluster {}\"",
-                    Printable.of((line.subcommand() + " " + String.join(" ", operands)).strip()));
-        }
-        node.change(edit, options, output);
     }
 
     private void status(boolean waits, boolean isJson, Consumer<String> output) throws ClusterException {
@@ -134,7 +96,9 @@ public final class ClusterCommand {
         List<Integer> unmanaged = revision.nodeIds().stream()
                 .filter(id -> revision.member(id).isEmpty())
                 .toList();
-        String command = token.command(unmanaged.isEmpty() ? "join" : "adopt", revision, localId);
+        boolean replaces = line.has("--replace");
+        boolean adopts = !replaces && !unmanaged.isEmpty();
+        String command = token.command(adopts ? "adopt" : "join", revision, localId) + (replaces ? " --replace" : "");
         if (line.isJson()) {
             output.accept(new JsonObject()
                     .with("address", revision.node(localId).firstAddress())
@@ -148,19 +112,22 @@ public final class ClusterCommand {
         }
         node.listenerProblems().forEach(problem -> output.accept("Warning: " + problem));
         output.accept("Run this command on "
-                + (unmanaged.isEmpty() ? "the new machine" : "an unmanaged node (" + revision.names(unmanaged) + ")")
+                + (adopts ? "an unmanaged node (" + revision.names(unmanaged) + ")" : "the new machine")
                 + ". It works once, for " + ClusterSyntax.describe(lifetime) + ":\n    " + command);
+        if (adopts) {
+            output.accept("If that node's machine is new or reinstalled, create the token with --replace instead.");
+        }
     }
 
-    private void adopt(CommandLine line, Consumer<String> output) throws ClusterException, CommandFailure {
+    private void adopt(CommandLine line, String user, Consumer<String> output) throws ClusterException, CommandFailure {
         List<String> operands = line.operands();
         if (operands.size() == 1) {
             throw line.usageError("adopt needs both ADDRESS and TOKEN, or neither");
         }
         if (operands.isEmpty()) {
-            component.adopt("", null, ClusterSyntax.port(line));
+            component.adopt("", null, ClusterSyntax.port(line), user);
         } else {
-            component.adopt(operands.get(0), JoinToken.parse(operands.get(1)), ClusterSyntax.port(line));
+            component.adopt(operands.get(0), JoinToken.parse(operands.get(1)), ClusterSyntax.port(line), user);
         }
         output.accept("This node is now managed. Root on any managed node can change its corosync.conf.");
         status(true, false, output);

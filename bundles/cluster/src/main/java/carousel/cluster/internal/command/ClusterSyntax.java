@@ -17,52 +17,71 @@ final class ClusterSyntax {
             Usage:
               cluster init [--cluster-name NAME] [--tokens COUNT]
                   Create an encrypted one-node cluster on this machine, and print join commands.
-              cluster join ADDRESS TOKEN
+              cluster join ADDRESS TOKEN [--replace] [--json]
                   Add this machine to a cluster. With the TOKEN "-", read it from standard input.
-              cluster token [--revoke] [--json]
+              cluster token [--revoke] [--replace] [--json]
                   Print a new join command.
               cluster [status] [--wait] [--json]
                   Show the configuration version of each node, and the votes.
-              cluster remove NODE... [--dry-run] [--overwrite]
+              cluster remove NODE... [--dry-run] [--overwrite] [--yes] [--json]
                   Stop other nodes and remove them.
-              cluster add-link NODE=ADDRESS... [--dry-run] [--overwrite]
+              cluster add-link NODE=ADDRESS... [--dry-run] [--overwrite] [--yes] [--json]
                   Add a link, with an address for every node.
-              cluster remove-link NUMBER [--dry-run] [--overwrite]
+              cluster remove-link NUMBER [--dry-run] [--overwrite] [--yes] [--json]
                   Remove a link.
-              cluster rotate-key [--dry-run] [--overwrite]
+              cluster rotate-key [--dry-run] [--overwrite] [--yes] [--json]
                   Replace the cluster key.
-              cluster apply FILE [--dry-run] [--overwrite]
-                  Make FILE the corosync.conf of all nodes.
+              cluster apply FILE [--dry-run] [--overwrite] [--yes] [--json]
+                  Make FILE the corosync.conf of all nodes, unless it is a copy of an older version.
+              cluster edit [--dry-run] [--overwrite] [--yes] [--json]
+                  Edit corosync.conf with $EDITOR, and apply it unless another change came first.
+              cluster history [--json]
+                  List the last 50 configurations, with time, node and user.
+              cluster diff [OLD] [NEW] [--json]
+                  Compare versions or files. Show the last change, or compare OLD with the current version.
+              cluster rollback [VERSION] [--dry-run] [--overwrite] [--yes] [--json]
+                  Restore the settings of VERSION, or undo the last change. The nodes and the key stay.
+              cluster backup FILE [--overwrite] [--json]
+                  Write the configuration, its history and the cluster key to a file that only root can read.
+              cluster restore FILE [NODE=ADDRESSES...] [--json]
+                  Rebuild a lost cluster from a backup, beginning with this machine, and print join commands.
               cluster adopt [ADDRESS] [TOKEN]
                   Manage a running node of an existing cluster. The first node needs no token.
 
             A change is validated on all running nodes and needs a majority of the nodes. A node that is down
             catches up when it returns. Open UDP port 5405 and TCP ports 5420 and 5421 between the nodes.
+            The setup commands init, join and restore need no running node.
 
             Options:
               --cluster-name NAME       Name the cluster (default: carousel).
               --tokens COUNT            Print this many join commands (default: 2).
-              --name NAME               init, join: name this node (default: the host name).
-              --address ADDRESSES       init, join: use these addresses, one per link, separated by commas.
-              -c, --configuration FILE  init, join: write this corosync.conf, and do not start the service.
-              --no-start                init, join: do not enable and start corosync.service.
-              --port PORT               init, join, adopt: use this TCP port and the next (default: 5420).
-              --ttl SECONDS             init, token: let tokens expire after this time (default: 900).
+              --name NAME               Setup: name this node (default: the host name).
+              --address ADDRESSES       Setup: use these addresses, one per link, separated by commas.
+              -c, --configuration FILE  Setup: write this corosync.conf, and do not start the service.
+              --no-start                Setup: do not enable and start corosync.service.
+              --port PORT               Setup, adopt: use this TCP port and the next (default: 5420).
+              --ttl SECONDS             init, restore, token: let tokens expire after this time (default: 900).
+              --replace                 Take the place of the stopped node of this name, with its id and address.
               --revoke                  Invalidate all tokens of this node instead.
               --wait                    Wait up to 60 s until all running nodes are current, or fail.
               --dry-run                 Validate the change and show its effect, but do not make it.
-              --overwrite               Replace files that were edited by hand, and keep backups.
-              --force                   init, join: replace an existing configuration. remove: proceed
-                                        without a majority. Any change: accept the risk that it reported.
+              --overwrite               Replace files that were edited by hand, and keep backups. backup:
+                                        replace a FILE that is not a backup.
+              -y, --yes                 Do not ask before a change that interrupts a service.
+              --force                   Setup: replace an existing configuration. remove, history, diff,
+                                        backup: proceed without a majority. Any change: accept the risk
+                                        that it reported.
               --json                    Print JSON.
 
             Examples:
               cluster init --cluster-name shop --address 192.0.2.1
               cluster add-link node1=198.51.100.1 node2=198.51.100.2
               cluster apply new.conf --dry-run
+              cluster rollback 12
               cluster remove node3""";
 
-    private static final List<String> SETUP = List.of("init", "join");
+    /** The subcommands that need no running node. */
+    static final List<String> SETUP = List.of("init", "join", "restore");
 
     /** The subcommands of the options for which the usage lines are too short. */
     private static final Map<String, List<String>> SUBCOMMANDS = Map.of(
@@ -75,9 +94,9 @@ final class ClusterSyntax {
             "--no-start",
             SETUP,
             "--port",
-            List.of("init", "join", "adopt"),
+            List.of("init", "join", "restore", "adopt"),
             "--ttl",
-            List.of("init", "token"));
+            List.of("init", "restore", "token"));
 
     private ClusterSyntax() {}
 

@@ -12,7 +12,7 @@ import java.util.UUID;
 /** Creates the corosync.conf of a new cluster, and recognises the example that it may replace. */
 public final class InitialConfiguration {
     private static final String TEMPLATE = """
-            # To change this file on all nodes, edit a copy and run "carousel cluster apply COPY".
+            # To change this file on all nodes, run "carousel cluster edit".
 
             totem {
                 version: 2

@@ -3,13 +3,14 @@ package carousel.cluster.internal.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.cluster.internal.net.AdmissionReply;
-import carousel.cluster.internal.net.AdmissionRequest;
+import carousel.cluster.internal.net.AdmissionRequest.Kind;
 import carousel.cluster.internal.net.JoinClient;
 import carousel.cluster.internal.net.JoinToken;
 import carousel.cluster.internal.net.LocalAddresses;
 import carousel.cluster.internal.net.Tokens;
 import carousel.cluster.internal.protocol.ConfiguredVotes;
 import carousel.cluster.internal.protocol.Edits;
+import carousel.cluster.internal.store.Backup;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ClusterMember;
@@ -18,8 +19,12 @@ import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.LocalDisk;
 import carousel.cluster.internal.store.MemberState;
 import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Origin;
 import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.Revision;
+import carousel.cluster.internal.store.RevisionHistory;
+import carousel.text.Json.JsonObject;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.tls.NodeIdentity;
@@ -40,7 +45,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 
-/** The program behind {@code carousel cluster init} and {@code join}. It runs without a node or an OSGi framework. */
+/**
+ * The program behind {@code carousel cluster init}, {@code join} and {@code restore}. It runs without a node or an OSGi
+ * framework.
+ */
 public final class SetupProgram {
     private static final Path DEFAULT_CONFIGURATION = Path.of("/etc/corosync/corosync.conf");
 
@@ -51,6 +59,10 @@ public final class SetupProgram {
     private final String name;
     private final boolean startsService;
     private final NodeIdentity identity = NodeIdentity.generate();
+    private final String user = Caller.userOfProcess(System.getenv());
+
+    /** The lines that --json collects instead of printing them. */
+    private final List<String> messages = new ArrayList<>();
 
     private SetupProgram(CommandLine line, InstalledDistribution installation) throws ClusterException {
         this.line = line;
@@ -76,8 +88,8 @@ public final class SetupProgram {
     public static void main(String[] arguments) {
         try {
             CommandLine line = ClusterSyntax.parse(arguments);
-            if (line.isHelp() || !List.of("init", "join").contains(line.subcommand())) {
-                print(ClusterSyntax.HELP);
+            if (line.isHelp() || !ClusterSyntax.SETUP.contains(line.subcommand())) {
+                System.out.println(ClusterSyntax.HELP);
                 System.exit(line.isHelp() || arguments.length == 0 ? 0 : 1);
             }
             new SetupProgram(line, new InstalledDistribution(Path.of(System.getProperty("carousel.home", "")))).run();
@@ -87,8 +99,26 @@ public final class SetupProgram {
         }
     }
 
-    private static void print(String text) {
-        System.out.println(ClusterSyntax.printable(text));
+    private void print(String text) {
+        if (line.isJson()) {
+            messages.add(text);
+        } else {
+            System.out.println(ClusterSyntax.printable(text));
+        }
+    }
+
+    private void printJson(Revision revision, int nodeId, List<String> commands) {
+        if (line.isJson()) {
+            System.out.println(new JsonObject()
+                    .with("cluster", revision.text().clusterName())
+                    .with("config_version", revision.text().version())
+                    .with("node", revision.name(nodeId))
+                    .with("id", nodeId)
+                    .with("started", startsService)
+                    .with("commands", commands)
+                    .with("messages", messages)
+                    .text());
+        }
     }
 
     private void run() throws ClusterException, CommandFailure {
@@ -100,13 +130,13 @@ public final class SetupProgram {
                     store.directory().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 if (lock.tryLock() == null) {
                     throw new ClusterException(
-                            "Another \"carousel cluster init\" or \"join\" is running on this machine.");
+                            "Another \"carousel cluster init\", \"join\" or \"restore\" is running on this machine.");
                 }
                 checkUnconfigured(); // Another process may have finished since the first check.
-                if (line.subcommand().equals("init")) {
-                    init();
-                } else {
-                    join();
+                switch (line.subcommand()) {
+                    case "init" -> init();
+                    case "restore" -> restore();
+                    default -> join();
                 }
             }
         } catch (IOException e) {
@@ -141,11 +171,12 @@ public final class SetupProgram {
         ConfigText text = InitialConfiguration.create(
                 line.value("--cluster-name").orElse("carousel"), UUID.randomUUID(), name, addresses);
         Revision revision = Revision.first(
-                NodeStore.localText(text, keyFile),
-                Bytes.random(new SecureRandom(), Revision.KEY_BYTES),
-                new ClusterMember(1, identity.fingerprint(), ClusterMember.Role.VOTER),
-                ClusterSyntax.port(line));
-        checkUsable(revision, addresses);
+                        NodeStore.localText(text, keyFile),
+                        Bytes.random(new SecureRandom(), Revision.KEY_BYTES),
+                        new ClusterMember(1, identity.fingerprint(), ClusterMember.Role.VOTER),
+                        ClusterSyntax.port(line))
+                .with(Origin.now(name, user, "init"));
+        checkUsable(revision, name, addresses);
         List<String> notices = write(revision, 1, false);
         Tokens tokens = new Tokens(store, System::currentTimeMillis);
         List<String> commands = new ArrayList<>();
@@ -154,16 +185,85 @@ public final class SetupProgram {
         }
         print("Created cluster \"" + text.clusterName() + "\" with node " + name + " (id 1) at "
                 + String.join(", ", addresses) + ".");
-        notices.forEach(SetupProgram::print);
-        start();
+        notices.forEach(this::print);
+        start(name);
         print("Open UDP port 5405" + (addresses.size() > 1 ? " to " + (5404 + addresses.size()) : "")
                 + " and TCP ports " + revision.port() + " and " + revision.joinPort() + " between the nodes.");
         if (!commands.isEmpty()) {
             print("Run one of these commands on each new machine. Each works once, for "
                     + ClusterSyntax.describe(lifetime) + ":");
-            commands.forEach(SetupProgram::print);
+            commands.forEach(this::print);
         }
         print("\"carousel cluster token\" prints another join command.");
+    }
+
+    private void restore() throws ClusterException, CommandFailure {
+        Duration lifetime = ClusterSyntax.tokenLifetime(line);
+        Backup backup = Backup.load(Path.of(line.operands().get(0)));
+        List<String> assignments =
+                new ArrayList<>(line.operands().subList(1, line.operands().size()));
+        if (line.has("--address")) {
+            assignments.add(name + "=" + String.join(",", givenAddresses()));
+        }
+        int port =
+                line.has("--port") ? ClusterSyntax.port(line) : backup.current().port();
+        Revision restored = Edits.restore(backup.current(), assignments, name, identity.fingerprint(), port);
+        ListedNode node = ListedNode.named(restored.text(), name);
+        Revision revision = restored.with(Origin.now(node.name(), user, "restore"));
+        if (!hasAddresses(node)) {
+            throw new ClusterException("This machine does not have the address of " + node.name() + " ("
+                    + String.join(", ", node.addresses().values()) + "). Choose another node with --name, or give the"
+                    + " new address of every node that has one, as in " + node.name() + "=ADDRESS.");
+        }
+        try {
+            checkUsable(revision, node.name(), List.copyOf(node.addresses().values()));
+        } catch (ClusterException e) {
+            // A backup cannot be edited, so a mistake in it must not make it useless.
+            if (!line.has("--force")) {
+                throw new ClusterException(e.reason() + "\nTo write the files anyway, use --force.");
+            }
+            print("Warning: " + e.reason().replace(" Nothing was changed.", ""));
+        }
+        List<String> notices = write(revision, node.id(), backup.isPrivate());
+        RevisionHistory history = new RevisionHistory(store);
+        history.add(backup.current());
+        for (Revision earlier : backup.earlier()) {
+            if (earlier.sequence() >= RevisionHistory.oldestSequence(revision)) {
+                history.add(earlier);
+            }
+        }
+        Tokens tokens = new Tokens(store, System::currentTimeMillis);
+        List<String> commands = new ArrayList<>();
+        for (int id : revision.nodeIds()) {
+            if (id != node.id() && commands.size() < Tokens.MAX_VALID) {
+                commands.add(tokens.issue(identity.fingerprint(), lifetime).command("join", revision, node.id())
+                        + " --replace --name " + quoted(revision.name(id)));
+            }
+        }
+        print("Restored cluster \"" + revision.text().clusterName() + "\" on " + node.name() + " (id " + node.id()
+                + ") from the backup of config_version "
+                + backup.current().text().version() + " at "
+                + backup.origin().time() + ".");
+        notices.forEach(this::print);
+        start(node.name());
+        if (!commands.isEmpty()) {
+            print("The cluster has quorum when a majority has joined. Run each command on the machine that it names,"
+                    + " within " + ClusterSyntax.describe(lifetime) + ":");
+            commands.forEach(command -> print("    " + command));
+            print("\"carousel cluster token --replace\" prints another such command.");
+        }
+        printJson(revision, node.id(), commands);
+    }
+
+    private static boolean hasAddresses(ListedNode node) {
+        try {
+            for (String address : node.addresses().values()) {
+                LocalAddresses.resolve(address);
+            }
+            return true;
+        } catch (ClusterException e) {
+            return false;
+        }
     }
 
     private void join() throws ClusterException, CommandFailure, IOException {
@@ -172,35 +272,44 @@ public final class SetupProgram {
             tokenText = Objects.requireNonNullElse(
                     new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine(), "");
         }
+        boolean replaces = line.has("--replace");
         List<String> addresses = givenAddresses();
         AdmissionReply reply;
         try (JoinClient client = new JoinClient(
                 line.operands().get(0), ClusterSyntax.port(line), JoinToken.parse(tokenText), identity)) {
-            if (addresses.isEmpty()) {
+            if (addresses.isEmpty() && !replaces) {
                 addresses = List.of(client.localAddress());
             }
-            checkUsable(
-                    client.request(AdmissionRequest.Kind.PREVIEW, name, addresses, "")
-                            .granted(),
-                    addresses);
-            reply = client.request(AdmissionRequest.Kind.JOIN, name, addresses, "");
+            Revision preview = client.request(replaces ? Kind.PREVIEW_REPLACE : Kind.PREVIEW, name, addresses, "", user)
+                    .granted();
+            ListedNode listed = ListedNode.named(preview.text(), name);
+            if (replaces && !hasAddresses(listed)) {
+                throw new ClusterException(Edits.otherAddress(listed));
+            }
+            addresses = List.copyOf(listed.addresses().values());
+            checkUsable(preview, listed.name(), addresses);
+            reply = client.request(replaces ? Kind.REPLACE : Kind.JOIN, name, addresses, "", user);
         }
         Revision revision = reply.granted();
-        int nodeId = ListedNode.named(revision.text(), name).id();
-        List<String> notices = write(revision, nodeId, reply.isPrivate());
-        print("Joined cluster \"" + revision.text().clusterName() + "\" as node " + name + " (id " + nodeId + ") at "
+        ListedNode node = ListedNode.named(revision.text(), name);
+        List<String> notices = write(revision, node.id(), reply.isPrivate());
+        print((replaces ? "Rejoined" : "Joined") + " cluster \""
+                + revision.text().clusterName() + "\" as node " + node.name() + " (id " + node.id() + ") at "
                 + String.join(", ", addresses) + ".");
-        notices.forEach(SetupProgram::print);
-        if (ConfiguredVotes.isTwoNode(revision.text())) {
+        notices.forEach(this::print);
+        if (replaces) {
+            print("If the old disk may still be read, run \"carousel cluster rotate-key\".");
+        } else if (ConfiguredVotes.isTwoNode(revision.text())) {
             print("quorum.two_node is removed when a third node gets its vote.");
         }
-        start();
+        start(node.name());
         if (startsService) {
             print(installation.awaitVote());
         } else {
             print("The node gets its vote when it is in the ring. \"carousel cluster status --wait\" waits for that.");
-            ConfiguredVotes.advice(Edits.promote(revision, nodeId).text()).ifPresent(SetupProgram::print);
+            ConfiguredVotes.advice(Edits.promote(revision, node.id()).text()).ifPresent(this::print);
         }
+        printJson(revision, node.id(), List.of());
     }
 
     private List<String> givenAddresses() throws ClusterException {
@@ -218,12 +327,12 @@ public final class SetupProgram {
     }
 
     /** Checks that a node could start here with this revision, before anything is changed on any machine. */
-    private void checkUsable(Revision revision, List<String> addresses) throws ClusterException {
+    private void checkUsable(Revision revision, String nodeName, List<String> addresses) throws ClusterException {
         for (ListedNode node : ListedNode.all(revision.text())) {
             // The service finds its entry by the host name before it considers the addresses.
             if (startsService
-                    && !name.equals(hostName())
-                    && !node.name().equals(name)
+                    && !nodeName.equals(hostName())
+                    && !node.name().equals(nodeName)
                     && shortName(node.name()).equals(shortName(hostName()))) {
                 throw new ClusterException("This machine has the same host name as the node " + node.name()
                         + ". Change it with hostnamectl first.");
@@ -244,7 +353,7 @@ public final class SetupProgram {
                             NodeStore.localText(revision.text(), candidateKey.toString())
                                     .bytes(),
                             NodeStore.PRIVATE);
-            installation.check(candidate, name);
+            installation.check(candidate, nodeName);
         } finally {
             store.disk().delete(candidate);
             store.disk().delete(candidateKey);
@@ -269,6 +378,7 @@ public final class SetupProgram {
         }
         List<String> notices = new ArrayList<>();
         store.disk().delete(store.tokenFile());
+        new RevisionHistory(store).clear();
         // The new files must not inherit the permissions of the old ones.
         for (Path file : List.of(store.stateFile(), store.configuration(), NodeStore.keyFile(keyFile))) {
             store.moveAside(file, ".backup")
@@ -287,13 +397,13 @@ public final class SetupProgram {
         return notices;
     }
 
-    private void start() throws ClusterException {
+    private void start(String nodeName) throws ClusterException {
         if (startsService) {
             installation.startService();
             print("Enabled and started corosync.service.");
         } else {
             print("Start the node:\n    " + quoted(installation.program("carousel")) + " node -c "
-                    + quoted(store.configuration().toString()) + " --node " + name);
+                    + quoted(store.configuration().toString()) + " --node " + quoted(nodeName));
         }
     }
 

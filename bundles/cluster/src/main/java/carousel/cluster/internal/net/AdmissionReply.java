@@ -22,11 +22,14 @@ public record AdmissionReply(@Nullable Revision revision, boolean isPrivate, Str
         ClusterCodec.writeOptional(out, revision);
         out.writeBoolean(isPrivate);
         ClusterCodec.writeBytes(out, Bytes.of(error));
+        Revision.writeOrigin(out, revision);
     }
 
     public static AdmissionReply read(DataInputStream in) throws IOException {
-        return new AdmissionReply(
-                ClusterCodec.readOptional(in, Revision::read), in.readBoolean(), ClusterCodec.readText(in));
+        Revision revision = ClusterCodec.readOptional(in, Revision::read);
+        boolean isPrivate = in.readBoolean();
+        String error = ClusterCodec.readText(in);
+        return new AdmissionReply(Revision.readOrigin(in, revision), isPrivate, error);
     }
 
     /** Returns the revision, or throws the member's error. */

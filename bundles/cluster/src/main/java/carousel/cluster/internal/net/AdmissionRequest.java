@@ -11,16 +11,35 @@ import java.io.IOException;
  *
  * @param addresses the new node's address on each link, separated by commas
  * @param filesDigest for an adoption, the result of {@link Edits#filesDigest} on the node
+ * @param user the user who runs the command, for the history
  */
-public record AdmissionRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest)
+public record AdmissionRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest, String user)
         implements ClusterCodec.Writer {
     public static final int MAX_BYTES = 4096;
+
+    private static final String UNKNOWN_USER = "(unknown)";
 
     public enum Kind {
         /** Returns the configuration that a join would produce, without the key, so that the new node can check it. */
         PREVIEW,
         JOIN,
-        ADOPT
+        ADOPT,
+        /** Like {@link #PREVIEW}, for a replacement. Release 0.3.0 knows neither this kind nor the next. */
+        PREVIEW_REPLACE,
+        REPLACE;
+
+        public boolean isPreview() {
+            return this == PREVIEW || this == PREVIEW_REPLACE;
+        }
+
+        public boolean isReplacement() {
+            return this == PREVIEW_REPLACE || this == REPLACE;
+        }
+    }
+
+    /** Creates a request of an unknown user, as release 0.3.0 sends it. */
+    public AdmissionRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest) {
+        this(kind, secret, name, addresses, filesDigest, UNKNOWN_USER);
     }
 
     @Override
@@ -30,6 +49,7 @@ public record AdmissionRequest(Kind kind, Bytes secret, String name, String addr
         out.writeUTF(name);
         out.writeUTF(addresses);
         out.writeUTF(filesDigest);
+        out.writeUTF(user);
     }
 
     public static AdmissionRequest read(DataInputStream in) throws IOException {
@@ -38,6 +58,7 @@ public record AdmissionRequest(Kind kind, Bytes secret, String name, String addr
                 ClusterCodec.readBytes(in, JoinToken.SECRET_BYTES),
                 in.readUTF(),
                 in.readUTF(),
-                in.readUTF());
+                in.readUTF(),
+                ClusterCodec.hasExtension(in) ? in.readUTF() : UNKNOWN_USER);
     }
 }

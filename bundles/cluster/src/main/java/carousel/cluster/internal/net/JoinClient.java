@@ -42,16 +42,20 @@ public final class JoinClient implements AutoCloseable {
         return AddressText.of(connection.localAddress());
     }
 
-    public AdmissionReply request(AdmissionRequest.Kind kind, String name, List<String> addresses, String filesDigest)
+    public AdmissionReply request(
+            AdmissionRequest.Kind kind, String name, List<String> addresses, String filesDigest, String user)
             throws ClusterException {
         try {
             return connection.exchange(
-                    new AdmissionRequest(kind, token.secret(), name, String.join(",", addresses), filesDigest),
+                    new AdmissionRequest(kind, token.secret(), name, String.join(",", addresses), filesDigest, user),
                     AdmissionReply::read,
                     TIMEOUT);
         } catch (IOException e) {
             throw new ClusterException("The connection to the member failed: " + TlsConnection.reason(e)
-                    + ". Quorum is not affected. Repeat the command with a new token.");
+                    + ". Quorum is not affected. Repeat the command with a new token."
+                    + (kind == AdmissionRequest.Kind.PREVIEW_REPLACE
+                            ? " If the member runs Carousel 0.3.0, upgrade it first, because it does not know --replace."
+                            : ""));
         }
     }
 

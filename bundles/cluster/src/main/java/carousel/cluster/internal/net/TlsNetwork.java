@@ -54,7 +54,8 @@ public final class TlsNetwork implements Network, AutoCloseable {
     }
 
     private CompletableFuture<MemberReply> start(Revision revision, ClusterMember member, MemberRequest request) {
-        Duration timeout = request.kind() == MemberRequest.Kind.STATUS ? STATUS_TIMEOUT : STEP_TIMEOUT;
+        boolean isQuery = request.kind() == MemberRequest.Kind.STATUS || request.kind() == MemberRequest.Kind.HISTORY;
+        Duration timeout = isQuery ? STATUS_TIMEOUT : STEP_TIMEOUT;
         try {
             if (member.fingerprint().equals(identity.fingerprint())) {
                 return CompletableFuture.supplyAsync(() -> local.apply(request), threads)

@@ -1,7 +1,9 @@
 package carousel.cluster.internal.protocol;
 
+import carousel.api.config.ChangeEffect;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.Origin;
 import carousel.cluster.internal.store.Revision;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,9 +49,48 @@ public final class ChangeCoordinator {
                                 .filter(host.ring().members()::contains)
                                 .count()
                         >= RevisionAgreement.majority(base)) {
-            change(current -> Edits.promote(current, local.nodeId()), ChangeOptions.NONE, line -> {});
+            Change promotion = Change.of(
+                    current -> Edits.promote(current, local.nodeId()),
+                    ChangeOptions.NONE,
+                    "(automatic)",
+                    "finish joining");
+            change(promotion, line -> {}, line -> {});
         }
         return status;
+    }
+
+    /** Fetches the earlier revisions that this node has missed from the members in a result of {@link #recover}. */
+    public void completeHistory(MemberReplies status) throws ClusterException {
+        agreement.completeHistory(status);
+    }
+
+    /**
+     * Returns the newest revision, and completes the history.
+     *
+     * @param isForced whether to accept that both may be incomplete, without a majority or with older nodes
+     * @param advice the last sentence of such an error
+     */
+    public Revision newest(boolean isForced, String advice) throws ClusterException {
+        MemberReplies status = agreement.synchronise();
+        Revision base = status.revision();
+        if (!isForced) {
+            if (!Preflight.hasMajority(status)) {
+                throw new ClusterException("This node has no quorum for the configuration: it reaches fewer than "
+                        + RevisionAgreement.majority(base) + " of the "
+                        + base.voterIds().size()
+                        + " nodes, so its copy may be outdated." + status.failures()
+                        + "\nStart the missing nodes. " + advice);
+            }
+            Preflight.checkReleases(status, host.ring(), advice);
+        }
+        try {
+            completeHistory(status);
+        } catch (ClusterException e) {
+            if (!isForced) {
+                throw new ClusterException("This node cannot complete its history. " + e.reason() + "\n" + advice);
+            }
+        }
+        return base;
     }
 
     private void finish(MemberReplies status, Revision decided) throws ClusterException {
@@ -57,11 +98,21 @@ public final class ChangeCoordinator {
         agreement.synchronise();
     }
 
-    /** Makes a change on all nodes, and returns the resulting revision. */
-    public Revision change(Edit edit, ChangeOptions options, Consumer<String> output) throws ClusterException {
+    /**
+     * Makes a change on all nodes.
+     *
+     * @param preview receives the lines up to the decision: warnings, changed settings and effects
+     * @param output receives the lines about the outcome
+     */
+    public ChangeResult change(Change change, Consumer<String> preview, Consumer<String> output)
+            throws ClusterException {
+        ChangeOptions options = change.options();
         MemberReplies status = agreement.synchronise();
         Revision base = status.revision();
-        Revision edited = edit.apply(base);
+        if (change.conditions().contains(Change.Condition.NO_OLDER_NODES)) {
+            Preflight.checkReleases(status, host.ring(), "Nothing was changed.");
+        }
+        Revision edited = change.edit().apply(base);
         boolean isClean = status.where(reply -> reply.isOk()
                         && (!reply.text().isEmpty()
                                 || !reply.isUpToDate(base)
@@ -70,25 +121,30 @@ public final class ChangeCoordinator {
         if (edited.equals(base) && isClean && status.succeeded().size() >= RevisionAgreement.majority(base)) {
             output.accept("The cluster already has this configuration (config_version "
                     + base.text().version() + ").");
-            return base;
+            return new ChangeResult(ChangeResult.State.UNCHANGED, base, base, List.of());
         }
-        Revision next = successor(base, edited);
+        Revision next =
+                successor(base, edited).with(Origin.now(base.name(local.nodeId()), change.user(), change.action()));
         Preflight preflight = new Preflight(status, next, host.ring(), options);
         preflight.check();
-        validate(preflight, output);
-        preflight.showEffect(output);
+        List<ChangeEffect> effects = preflight.effects(validate(preflight, preview));
+        preflight.show(effects, preview);
         if (options.isDryRun()) {
             output.accept("This was a dry run. Nothing was changed.");
-            return next;
+            return new ChangeResult(ChangeResult.State.DRY_RUN, base, next, effects);
         }
-        Revision decided = agreement.decide(status, next, !preflight.hasMajority());
+        if (change.conditions().contains(Change.Condition.NOT_DISRUPTIVE)
+                && effects.stream().anyMatch(ChangeEffect::isDisruptive)) {
+            return new ChangeResult(ChangeResult.State.UNCONFIRMED, base, next, effects);
+        }
+        Revision decided = agreement.decide(status, next, !Preflight.hasMajority(status));
         if (!decided.equals(next)) {
             finish(status, decided);
             throw new ClusterException(
                     "Another change was in progress and was applied first. This one was not applied; try again.");
         }
         rollOut(preflight, output);
-        return next;
+        return new ChangeResult(ChangeResult.State.APPLIED, base, next, effects);
     }
 
     private Revision successor(Revision base, Revision edited) throws ClusterException {
@@ -104,7 +160,7 @@ public final class ChangeCoordinator {
         return next.with(text);
     }
 
-    private void validate(Preflight change, Consumer<String> output) throws ClusterException {
+    private MemberReplies validate(Preflight change, Consumer<String> output) throws ClusterException {
         Revision base = change.status().revision();
         MemberReplies replies = network.call(
                 base,
@@ -113,8 +169,11 @@ public final class ChangeCoordinator {
         if (!replies.failed().isEmpty()) {
             throw new ClusterException("The change was rejected. Nothing was changed." + replies.failures());
         }
+        List<String> rejections = HostRejections.check(replies, change.options().isForced());
         output.accept("Validated on " + base.names(replies.succeeded()) + ".");
         replies.messages(replies.succeeded()).forEach(warning -> output.accept("Warning from " + warning));
+        rejections.forEach(warning -> output.accept("Warning: " + warning));
+        return replies;
     }
 
     private void rollOut(Preflight change, Consumer<String> output) throws ClusterException {
@@ -187,7 +246,8 @@ public final class ChangeCoordinator {
         Revision failed = failure.revision();
         String obstacle = "Another change was applied in the meantime.";
         try {
-            Revision restored = successor(failed, previous);
+            Revision restored = successor(failed, previous)
+                    .with(Origin.now(failed.name(local.nodeId()), "(automatic)", "undo the failed change"));
             MemberReplies status = agreement.send(
                     MemberRequest.Kind.STATUS, failed, failure.byNode().keySet());
             Revision decided = agreement.decide(status, restored, false);

@@ -4,6 +4,7 @@ import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.MemberState;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Revision;
+import carousel.cluster.internal.store.RevisionHistory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ public final class ChangeParticipant {
 
     private final NodeStore store;
     private final NodeRuntime host;
+    private final RevisionHistory history;
 
     // These fields are written with the lock held. Status requests read them without it, so a reload does not delay
     // them.
@@ -29,10 +31,18 @@ public final class ChangeParticipant {
     /** Why the last attempt to store, install or reload a decided revision failed, or an empty string. */
     private volatile String problem = "";
 
+    /** The last revision that could not be stored in the history. It limits the log to one warning for each. */
+    private long unrecordedSequence;
+
     public ChangeParticipant(NodeStore store, MemberState state, NodeRuntime host) {
         this.store = store;
         this.state = state;
         this.host = host;
+        history = new RevisionHistory(store);
+    }
+
+    public RevisionHistory history() {
+        return history;
     }
 
     public MemberState state() {
@@ -66,9 +76,11 @@ public final class ChangeParticipant {
             return MemberReply.unknownSender(snapshot.committed().sequence());
         }
         try {
-            return request.kind() == MemberRequest.Kind.STATUS
-                    ? status(snapshot, request)
-                    : execute(fingerprint, request);
+            return switch (request.kind()) {
+                case STATUS -> status(snapshot, request);
+                case HISTORY -> earlierRevision(snapshot, request.sequence());
+                default -> execute(fingerprint, request);
+            };
         } catch (ClusterException e) {
             return new MemberReply(MemberReply.Result.REJECTED, e.reason(), progress(state), null);
         }
@@ -84,23 +96,38 @@ public final class ChangeParticipant {
         return new MemberReply(MemberReply.Result.OK, text, progress(snapshot), newer);
     }
 
+    private MemberReply earlierRevision(MemberState snapshot, long maxSequence) {
+        Revision revision = history.entries(snapshot.committed()).stream()
+                .filter(entry -> entry.sequence() <= maxSequence)
+                .findFirst()
+                .flatMap(entry -> history.read(entry.sequence()))
+                .orElse(null);
+        return new MemberReply(MemberReply.Result.OK, "", progress(snapshot), revision);
+    }
+
     private synchronized MemberReply execute(String fingerprint, MemberRequest request) throws ClusterException {
         if (isRetired || !committed().trusts(fingerprint)) {
             throw new ClusterException(CONCURRENT_CHANGE);
         }
         List<String> warnings = new ArrayList<>();
+        Findings findings = Findings.NONE;
         switch (request.kind()) {
-            case VALIDATE -> warnings.addAll(validate(request));
+            case VALIDATE -> {
+                NodeRuntime.Validation validation = validate(request);
+                warnings.addAll(validation.warnings());
+                findings = validation.findings();
+            }
             case PREPARE -> prepare(request);
             case ACCEPT -> accept(request);
             case COMMIT -> warnings.addAll(commit(request.requiredRevision()));
             case RETIRE -> retire();
             case ACTIVATE -> activate();
-            case STATUS -> {}
+            case STATUS, HISTORY -> {}
         }
         Revision accepted =
                 request.kind() == MemberRequest.Kind.PREPARE ? state.vote().accepted() : null;
-        return new MemberReply(MemberReply.Result.OK, String.join("\n", warnings), progress(state), accepted);
+        return new MemberReply(
+                MemberReply.Result.OK, String.join("\n", warnings), progress(state), accepted, findings, false);
     }
 
     private MemberReply.Progress progress(MemberState snapshot) {
@@ -114,7 +141,7 @@ public final class ChangeParticipant {
                 activeSequence == revision.sequence());
     }
 
-    private List<String> validate(MemberRequest request) throws ClusterException {
+    private NodeRuntime.Validation validate(MemberRequest request) throws ClusterException {
         checkCurrent(request, true);
         checkNotReassigned();
         Revision next = request.requiredRevision();
@@ -204,7 +231,21 @@ public final class ChangeParticipant {
         } catch (ClusterException e) {
             throw remember(e);
         } finally {
+            addToHistory(committed(), notices);
             notices.forEach(notice -> LOG.warn("{}", notice));
+        }
+    }
+
+    /** A failure does not stop the change, because the other members have the revision, and the next commit retries. */
+    private void addToHistory(Revision revision, List<String> notices) {
+        try {
+            history.add(revision);
+        } catch (ClusterException e) {
+            if (unrecordedSequence != revision.sequence()) {
+                notices.add("The history of this node lacks config_version "
+                        + revision.text().version() + ". " + e.reason());
+            }
+            unrecordedSequence = revision.sequence();
         }
     }
 
@@ -253,6 +294,7 @@ public final class ChangeParticipant {
             }
             store.disk().delete(store.tokenFile());
             store.disk().delete(store.stateFile());
+            history.clear();
         } finally {
             if (ownsFiles) {
                 host.stop();

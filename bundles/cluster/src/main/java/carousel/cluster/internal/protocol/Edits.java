@@ -6,6 +6,7 @@ import carousel.cluster.internal.store.ClusterMember;
 import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Origin;
 import carousel.cluster.internal.store.Revision;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,9 +40,9 @@ public final class Edits {
                 return base.with(new ClusterMember(node.id(), fingerprint, ClusterMember.Role.JOINING));
             }
             if (node.name().equalsIgnoreCase(name)) {
-                throw new ClusterException("The cluster already has a node named " + node.name()
-                        + ". Choose another name with --name, or first run \"carousel cluster remove " + node.name()
-                        + "\" on a member.");
+                throw new ClusterException(
+                        "The cluster already has a node named " + node.name()
+                                + ". If this machine takes its place, add --replace. Otherwise choose another name with --name.");
             }
         }
         ListedNode last = nodes.get(nodes.size() - 1);
@@ -59,6 +60,45 @@ public final class Edits {
         content.add("quorum_votes: 0");
         return base.with(base.text().withSibling(last.section(), content))
                 .with(new ClusterMember(id, fingerprint, ClusterMember.Role.JOINING));
+    }
+
+    /**
+     * Gives a node's place to a new installation. The file does not change, so the node keeps its name, id and votes.
+     *
+     * @param addresses the machine's addresses, or none to accept those of the nodelist
+     */
+    public static Revision replace(
+            Revision base, String name, List<String> addresses, String fingerprint, Set<Integer> ring)
+            throws ClusterException {
+        ListedNode node = ListedNode.named(base.text(), name);
+        if (ring.contains(node.id()) || base.voterIds().equals(List.of(node.id()))) {
+            throw new ClusterException(stillRunning(node.name()));
+        }
+        String listed = String.join(",", node.addresses().values());
+        if (!addresses.isEmpty() && !listed.equalsIgnoreCase(String.join(",", addresses))) {
+            throw new ClusterException(otherAddress(node));
+        }
+        return base.with(new ClusterMember(node.id(), fingerprint, roleWithoutVote(base, node.id())));
+    }
+
+    static String stillRunning(String name) {
+        return "Cannot replace " + name + ", because it is still running or in the ring. Power off the old machine, and"
+                + " wait until \"carousel status\" no longer lists it.";
+    }
+
+    /** Returns the error for a machine that would replace a node, but has other addresses. */
+    public static String otherAddress(ListedNode node) {
+        return "A replacement of " + node.name() + " needs its address "
+                + String.join(",", node.addresses().values())
+                + ", because running nodes cannot change that. For another address, run \"carousel cluster remove "
+                + node.name() + "\" on a member, and join without --replace.";
+    }
+
+    private static ClusterMember.Role roleWithoutVote(Revision base, int nodeId) {
+        return base.member(nodeId)
+                .filter(member -> !member.isVoter())
+                .map(ClusterMember::role)
+                .orElse(ClusterMember.Role.ADOPTING);
     }
 
     private static String unused(ConfigText text, String address) throws ClusterException {
@@ -98,11 +138,7 @@ public final class Edits {
         if (base.voterIds().equals(List.of(id))) {
             throw new ClusterException("Node " + name + " is already managed.");
         }
-        ClusterMember.Role role = base.member(id)
-                .filter(member -> !member.isVoter())
-                .map(ClusterMember::role)
-                .orElse(ClusterMember.Role.ADOPTING);
-        return base.with(new ClusterMember(id, fingerprint, role));
+        return base.with(new ClusterMember(id, fingerprint, roleWithoutVote(base, id)));
     }
 
     /** Returns a hash that is equal on nodes with the same settings and key. */
@@ -182,7 +218,11 @@ public final class Edits {
         if (links.size() == 1) {
             throw new ClusterException("Link " + link + " is the only link. Add another one first.");
         }
-        ConfigText text = base.text().without(ListedNode.PATH, ListedNode.addressKey(link));
+        return base.with(withoutLink(base.text(), link));
+    }
+
+    static ConfigText withoutLink(ConfigText original, int link) {
+        ConfigText text = original.without(ListedNode.PATH, ListedNode.addressKey(link));
         List<ConfigText.Section> interfaces = new ArrayList<>(text.sections("totem.interface"));
         Collections.reverse(interfaces); // Removing a section moves the lines after it.
         for (ConfigText.Section section : interfaces) {
@@ -190,10 +230,10 @@ public final class Edits {
                 text = text.without(section);
             }
         }
-        return base.with(text);
+        return text;
     }
 
-    private static Set<Integer> links(Revision revision) {
+    static Set<Integer> links(Revision revision) {
         return ListedNode.all(revision.text()).get(0).addresses().keySet();
     }
 
@@ -226,10 +266,10 @@ public final class Edits {
         }
         Revision next = base.with(text);
         if (!Set.copyOf(next.nodeIds()).equals(Set.copyOf(base.nodeIds()))) {
-            throw new ClusterException(
-                    "The file has the node ids " + next.nodeIds() + ", but the cluster has " + base.nodeIds()
-                            + ". Start from the current corosync.conf, and use \"carousel cluster join\" or "
-                            + "\"remove\" to change the nodes.");
+            throw new ClusterException("The file has the node ids " + next.nodeIds() + " (" + next.names(next.nodeIds())
+                    + "), but the cluster has " + base.nodeIds() + " (" + base.names(base.nodeIds()) + ")"
+                    + ". Start from the current corosync.conf, and use \"carousel cluster join\" or "
+                    + "\"remove\" to change the nodes.");
         }
         if (ConfiguredVotes.isTwoNode(text) && ConfiguredVotes.votingNodes(text) > 2) {
             throw new ClusterException("The file sets quorum.two_node for more than two nodes, so both sides of a "
@@ -239,14 +279,91 @@ public final class Edits {
         return isSame ? base : next;
     }
 
+    /**
+     * Creates the first revision of a rebuilt cluster. The other nodes stay in the nodelist, so the first one has no
+     * quorum before a majority of them has been {@link #replace replaced}.
+     *
+     * @param assignments new addresses, each in the form {@code NODE=ADDRESS[,ADDRESS]}
+     */
+    public static Revision restore(Revision saved, List<String> assignments, String name, String fingerprint, int port)
+            throws ClusterException {
+        Revision promoted = saved;
+        for (int id : saved.memberIds()) {
+            promoted = promote(promoted, id);
+        }
+        ConfigText text = promoted.text();
+        for (String assignment : assignments) {
+            String[] parts = assignment.split("=", 2);
+            if (parts.length != 2) {
+                throw new ClusterException("Expected NODE=ADDRESS, not \"" + assignment + "\".");
+            }
+            ListedNode node = ListedNode.named(text, parts[0]);
+            List<String> addresses = List.of(parts[1].split(",", -1));
+            if (addresses.size() != node.addresses().size()) {
+                throw new ClusterException(node.name() + " needs one address for each link, as in " + node.name() + "="
+                        + String.join(",", node.addresses().values()) + ".");
+            }
+            Iterator<String> address = addresses.iterator();
+            for (int link : node.addresses().keySet()) {
+                text = text.with(
+                        ListedNode.find(text, node.id()).orElseThrow().section(),
+                        ListedNode.addressKey(link),
+                        ListedNode.checkAddress(address.next().strip()));
+            }
+        }
+        Set<String> used = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        for (ListedNode node : ListedNode.all(text)) {
+            for (String address : Set.copyOf(node.addresses().values())) {
+                if (!used.add(address)) {
+                    throw new ClusterException("Two nodes would have the address " + address + ".");
+                }
+            }
+        }
+        ClusterMember founder =
+                new ClusterMember(ListedNode.named(text, name).id(), fingerprint, ClusterMember.Role.VOTER);
+        return new Revision(
+                saved.sequence() + 1,
+                0,
+                text.withVersion(text.version() + 1),
+                saved.key(),
+                List.of(founder),
+                port,
+                saved.highestNodeId(),
+                Origin.UNKNOWN);
+    }
+
+    /** Returns the edit that repeats a previewed change, unless another change came first. */
+    public static ChangeCoordinator.Edit confirmed(ChangeResult preview) {
+        return base -> {
+            unchangedSince(preview.base(), base);
+            // The coordinator raises the version again.
+            Revision next = preview.next();
+            return next.with(next.text().withVersion(next.text().version() - 1));
+        };
+    }
+
+    /** Returns the base of a change, if it is still the revision from which the user has chosen that change. */
+    public static Revision unchangedSince(Revision seen, Revision base) throws ClusterException {
+        if (!base.equals(seen)) {
+            throw new ClusterException("Another change came first (config_version "
+                    + base.text().version() + ": " + base.origin().describe()
+                    + "). Nothing was changed. Check it with \"carousel cluster diff\", and repeat the command.");
+        }
+        return base;
+    }
+
+    static void checkVersion(ConfigText text) throws ClusterException {
+        if (!text.value("totem", "config_version").orElse("0").matches("[0-9]{1,17}")) {
+            throw new ClusterException("totem.config_version must be a number of at most 17 digits.");
+        }
+    }
+
     /** Rejects the valid forms of corosync.conf that the commands cannot maintain. */
     public static void checkSupported(ConfigText text) throws ClusterException {
         if (text.value("totem", "key").isPresent()) {
             throw new ClusterException("The file contains totem.key. Keep the cluster key in a key file instead.");
         }
-        if (!text.value("totem", "config_version").orElse("0").matches("[0-9]{1,17}")) {
-            throw new ClusterException("totem.config_version must be a number of at most 17 digits.");
-        }
+        checkVersion(text);
         List<ListedNode> nodes = ListedNode.all(text);
         if (nodes.isEmpty()
                 || nodes.stream()

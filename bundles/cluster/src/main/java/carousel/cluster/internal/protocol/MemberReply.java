@@ -12,12 +12,15 @@ import org.jspecify.annotations.Nullable;
  * A member's response to a {@link MemberRequest}.
  *
  * @param text the reason for a failure; otherwise warnings, one per line
+ * @param isOlder whether the receiver runs release 0.3.0, which sends no findings and keeps no history
  */
 public record MemberReply(
         Result result,
         String text,
         Progress progress,
-        @Nullable Revision revision) implements ClusterCodec.Writer {
+        @Nullable Revision revision,
+        Findings findings,
+        boolean isOlder) implements ClusterCodec.Writer {
     public enum Result {
         OK,
         REJECTED,
@@ -35,6 +38,10 @@ public record MemberReply(
      */
     public record Progress(
             long sequence, long revisionId, long version, long promised, long acceptedBallot, boolean isActive) {}
+
+    public MemberReply(Result result, String text, Progress progress, @Nullable Revision revision) {
+        this(result, text, progress, revision, Findings.NONE, false);
+    }
 
     public static MemberReply unreachable(String reason) {
         return new MemberReply(Result.UNREACHABLE, reason, new Progress(0, 0, 0, 0, 0, false), null);
@@ -72,14 +79,20 @@ public record MemberReply(
         out.writeLong(progress.acceptedBallot());
         out.writeBoolean(progress.isActive());
         ClusterCodec.writeOptional(out, revision);
+        if (!isOlder) {
+            findings.write(out);
+            Revision.writeOrigin(out, revision);
+        }
     }
 
     public static MemberReply read(DataInputStream in) throws IOException {
-        return new MemberReply(
-                ClusterCodec.readEnum(in, Result.class),
-                ClusterCodec.readText(in),
-                new Progress(
-                        in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean()),
-                ClusterCodec.readOptional(in, Revision::read));
+        Result result = ClusterCodec.readEnum(in, Result.class);
+        String text = ClusterCodec.readText(in);
+        Progress progress = new Progress(
+                in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
+        Revision revision = ClusterCodec.readOptional(in, Revision::read);
+        boolean isOlder = !ClusterCodec.hasExtension(in);
+        Findings findings = isOlder ? Findings.NONE : Findings.read(in);
+        return new MemberReply(result, text, progress, Revision.readOrigin(in, revision), findings, isOlder);
     }
 }

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request from one member to another.
  *
- * @param sequence the number of the sender's committed revision
+ * @param sequence the number of the sender's committed revision, or of the one that {@code HISTORY} requests
  * @param ballot the Paxos ballot of {@code PREPARE} and {@code ACCEPT}
  */
 public record MemberRequest(
         Kind kind, long sequence, long ballot, @Nullable Revision revision, ChangeOptions options)
         implements ClusterCodec.Writer {
-    /** The steps of a change, in their order. */
+    /** The steps of a change, in their order, and the request for an earlier revision. */
     public enum Kind {
         /** Returns the receiver's state, and its committed revision if that is newer than the sender's. */
         STATUS,
@@ -32,7 +32,9 @@ public record MemberRequest(
         /** Stops a node that has been removed. */
         RETIRE,
         /** Reloads the files. */
-        ACTIVATE
+        ACTIVATE,
+        /** Returns the newest revision of the history up to a sequence number. Release 0.3.0 does not know it. */
+        HISTORY
     }
 
     public static MemberRequest of(Kind kind, Revision committed) {
@@ -55,14 +57,15 @@ public record MemberRequest(
         ClusterCodec.writeOptional(out, revision);
         out.writeBoolean(options.isForced());
         out.writeBoolean(options.overwrites());
+        Revision.writeOrigin(out, revision);
     }
 
     public static MemberRequest read(DataInputStream in) throws IOException {
-        return new MemberRequest(
-                ClusterCodec.readEnum(in, Kind.class),
-                in.readLong(),
-                in.readLong(),
-                ClusterCodec.readOptional(in, Revision::read),
-                new ChangeOptions(false, in.readBoolean(), in.readBoolean()));
+        Kind kind = ClusterCodec.readEnum(in, Kind.class);
+        long sequence = in.readLong();
+        long ballot = in.readLong();
+        Revision revision = ClusterCodec.readOptional(in, Revision::read);
+        ChangeOptions options = new ChangeOptions(false, in.readBoolean(), in.readBoolean());
+        return new MemberRequest(kind, sequence, ballot, Revision.readOrigin(in, revision), options);
     }
 }

@@ -12,15 +12,17 @@ public interface NodeRuntime {
     /** The current ring. It has no members while the node is not running. */
     record Ring(Set<Integer> members, boolean hasDeviceVote) {}
 
+    /** The result of a successful validation. */
+    record Validation(List<String> warnings, Findings findings) {}
+
     Ring ring();
 
     /**
      * Checks that this node could store a configuration, reload it and start with it.
      *
      * @param isForced whether mistakes that do not prevent a reload are only warnings
-     * @return the warnings
      */
-    List<String> validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException;
+    Validation validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException;
 
     /** Returns whether the node runs with this revision's version and key. */
     boolean isRunning(Revision revision);

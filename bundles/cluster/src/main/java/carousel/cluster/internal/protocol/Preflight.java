@@ -1,17 +1,22 @@
 package carousel.cluster.internal.protocol;
 
+import carousel.api.config.ChangeEffect;
+import carousel.cluster.internal.preview.RevisionDiff;
 import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ClusterMember;
 import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.Revision;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Checks that the right nodes are available for a change, and shows its effect. */
 record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, ChangeOptions options) {
-    private static final int MAX_DIFFERENCES = 40;
+    /** The advice for a host that is up but has nothing listening on the port. */
+    private static final String OTHER_SOFTWARE =
+            "\nCorosync daemons and nodes before 0.3.0 cannot take part. " + OtherManagers.MANUAL_STEPS;
 
     private Revision base() {
         return status.revision();
@@ -30,9 +35,34 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
                 .toList();
     }
 
-    boolean hasMajority() {
-        return base().voterIds().stream().filter(status.succeeded()::contains).count()
-                >= RevisionAgreement.majority(base());
+    /** Returns the members whose place another machine, or one that has lost its state, takes. */
+    private List<Integer> replaced() {
+        return base().members().stream()
+                .filter(member -> next.member(member.id()).isPresent() && !next.trusts(member.fingerprint()))
+                .map(ClusterMember::id)
+                .toList();
+    }
+
+    static boolean hasMajority(MemberReplies status) {
+        Revision base = status.revision();
+        return base.voterIds().stream().filter(status.succeeded()::contains).count()
+                >= RevisionAgreement.majority(base);
+    }
+
+    /** Rejects a command that release 0.3.0 does not have while such a node, or an unmanaged one, is running. */
+    static void checkReleases(MemberReplies status, NodeRuntime.Ring ring, String advice) throws ClusterException {
+        Revision base = status.revision();
+        List<Integer> older = status.where(reply -> reply.isOk() && reply.isOlder());
+        if (!older.isEmpty()) {
+            throw new ClusterException("This command needs Carousel 0.4.0 on all running nodes. Upgrade "
+                    + base.names(older) + " first. " + advice);
+        }
+        List<Integer> unmanaged =
+                ring.members().stream().filter(id -> base.member(id).isEmpty()).toList();
+        if (!unmanaged.isEmpty()) {
+            throw new ClusterException("This command needs Carousel 0.4.0 on all running nodes, and these are older or"
+                    + " not managed: " + base.names(unmanaged) + ". Upgrade and adopt them first. " + advice);
+        }
     }
 
     void check() throws ClusterException {
@@ -46,9 +76,18 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
             throw new ClusterException("A forced removal left a conflicting configuration on "
                     + base().names(conflicting) + ". Remove these nodes, and join them again.");
         }
+        List<Integer> running =
+                replaced().stream().filter(status.succeeded()::contains).toList();
+        if (!running.isEmpty()) {
+            throw new ClusterException(Edits.stillRunning(base().names(running)));
+        }
+        // Of two voters, each takes part in every decision. One alone therefore knows all that was decided.
+        boolean replacesTheOtherOfTwo = base().voterIds().size() == 2
+                && !replaced().isEmpty()
+                && status.succeeded().containsAll(next.voterIds());
         boolean isForcedRemoval =
                 options.isForced() && !removed().isEmpty() && status.succeeded().containsAll(next.voterIds());
-        if (!hasMajority() && !isForcedRemoval) {
+        if (!hasMajority(status) && !isForcedRemoval && !replacesTheOtherOfTwo) {
             throw new ClusterException("A change needs " + RevisionAgreement.majority(base()) + " of the "
                     + base().voterIds().size()
                     + " nodes. Nothing was changed." + status.failures()
@@ -91,26 +130,49 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
                     "Nothing was changed, because these members of the ring do not respond on TCP port " + base().port()
                             + ": "
                             + base().names(silent) + "." + status.failures()
-                            + "\nOpen that port between all nodes, or stop these nodes. Corosync daemons and "
-                            + "nodes before 0.3.0 cannot take part.\n"
-                            + OtherManagers.MANUAL_STEPS);
+                            + "\nIf they have just failed or stopped, wait until \"carousel status\" no longer lists"
+                            + " them, and repeat the command."
+                            + "\nIf they stay in the ring, open that port between all nodes."
+                            + (status.failures().contains("refused") ? OTHER_SOFTWARE : ""));
         }
     }
 
-    /** Prints the changed settings and the quorum, and rejects a change that would lose quorum. */
-    void showEffect(Consumer<String> output) throws ClusterException {
-        List<String> differences = Stream.concat(onlyIn(base(), next, "  - "), onlyIn(next, base(), "  + "))
-                .toList();
+    /** Returns what the change does to the ring, followed by the effects that the nodes found in their sections. */
+    List<ChangeEffect> effects(MemberReplies validations) {
+        Set<ChangeEffect> effects = new LinkedHashSet<>();
+        for (int id : removed()) {
+            effects.add(ChangeEffect.disruptive("Node " + base().name(id) + " stops, and leaves the cluster."));
+        }
+        Set<Integer> linksBefore = Edits.links(base());
+        Set<Integer> linksAfter = Edits.links(next);
+        linksAfter.stream()
+                .filter(link -> !linksBefore.contains(link))
+                .forEach(link -> effects.add(ChangeEffect.harmless("Link " + link + " starts.")));
+        linksBefore.stream()
+                .filter(link -> !linksAfter.contains(link))
+                .forEach(link -> effects.add(ChangeEffect.disruptive("Link " + link + " stops.")));
+        ConfiguredVotes before = ConfiguredVotes.of(base().text(), ring);
+        ConfiguredVotes after = ConfiguredVotes.of(next.text(), ring);
+        if (before.isQuorate() && !after.isQuorate()) {
+            effects.add(ChangeEffect.disruptive("Everything that needs quorum stops."));
+        } else if (after.spareNodes() < before.spareNodes()) {
+            effects.add(ChangeEffect.disruptive("Fewer nodes can fail without a loss of quorum."));
+        }
+        validations
+                .byNode()
+                .values()
+                .forEach(reply -> effects.addAll(reply.findings().effects()));
+        return List.copyOf(effects);
+    }
+
+    /** Prints the changed settings, their effects and the quorum, and rejects a change that would lose quorum. */
+    void show(List<ChangeEffect> effects, Consumer<String> output) throws ClusterException {
         output.accept("Changes from config_version " + base().text().version() + " to "
                 + next.text().version() + ":");
-        differences.stream().limit(MAX_DIFFERENCES).forEach(output);
-        if (differences.size() > MAX_DIFFERENCES) {
-            output.accept("  and " + (differences.size() - MAX_DIFFERENCES) + " more");
-        }
-        if (!next.key().equals(base().key())) {
-            output.accept("  a new cluster key");
-        } else if (differences.isEmpty()) {
-            output.accept("  no settings");
+        RevisionDiff.lines(base(), next).forEach(output);
+        if (!effects.isEmpty()) {
+            output.accept("Effects:");
+            effects.forEach(effect -> output.accept("  " + effect.description()));
         }
         ConfiguredVotes before = ConfiguredVotes.of(base().text(), ring);
         ConfiguredVotes after = ConfiguredVotes.of(next.text(), ring);
@@ -126,19 +188,5 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
                     "The cluster would lose quorum, so nothing was changed. Start or remove the nodes"
                             + " that are down first, or use --force.");
         }
-    }
-
-    private static Stream<String> onlyIn(Revision revision, Revision other, String prefix) {
-        Set<String> settings = revision.text()
-                .without("totem", "config_version")
-                .without("totem", "keyfile")
-                .settings();
-        settings.removeAll(other.text().settings());
-        // The values of other sections can be secret, such as the environment of an application.
-        return settings.stream()
-                .map(line -> prefix
-                        + (line.matches("(totem|nodelist|quorum|logging|system)\\..*")
-                                ? line
-                                : line.substring(0, line.indexOf(':'))));
     }
 }

@@ -2,6 +2,7 @@ package carousel.cluster.internal.protocol;
 
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.Revision;
+import carousel.cluster.internal.store.RevisionHistory;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -69,6 +70,32 @@ final class RevisionAgreement {
         return status.updatedBy(new MemberReplies(newest, repaired));
     }
 
+    /** Copies the revisions that this node has missed from the histories of the members that responded. */
+    void completeHistory(MemberReplies status) throws ClusterException {
+        Revision newest = status.revision();
+        RevisionHistory history = local.history();
+        history.add(newest); // The commit may have failed to.
+        long oldest = RevisionHistory.oldestSequence(newest);
+        for (int peer : status.where(reply -> reply.isOk() && !reply.isOlder() && !reply.conflictsWith(newest))) {
+            for (long wanted = newest.sequence() - 1; wanted >= oldest && peer != local.nodeId(); wanted--) {
+                if (history.entry(wanted).isPresent()) {
+                    continue;
+                }
+                MemberRequest request =
+                        new MemberRequest(MemberRequest.Kind.HISTORY, wanted, 0, null, ChangeOptions.NONE);
+                Revision found = network.call(newest, List.of(peer), request).byNode().values().stream()
+                        .flatMap(reply -> Stream.ofNullable(reply.revision()))
+                        .findFirst()
+                        .orElse(null);
+                if (found == null || found.sequence() > wanted || found.sequence() < oldest) {
+                    break;
+                }
+                history.add(found);
+                wanted = found.sequence();
+            }
+        }
+    }
+
     /** Sends a request about a decided revision to those of the nodes that are its members. */
     MemberReplies send(MemberRequest.Kind kind, Revision revision, Collection<Integer> nodeIds) {
         return network.call(
@@ -85,7 +112,7 @@ final class RevisionAgreement {
      * Decides the successor of the revision in {@code status}.
      *
      * @param isForced whether the voters of the proposal decide unanimously, instead of a majority of the current
-     *     voters. That is safe only if the other nodes are down
+     *     voters. That is safe only if the other nodes are down. A removal then also overrides an earlier proposal
      * @return the decided revision, which is another one if an earlier proposal may already have been decided
      */
     Revision decide(MemberReplies status, Revision proposal, boolean isForced) throws ClusterException {
@@ -93,6 +120,7 @@ final class RevisionAgreement {
         List<Integer> voters = (isForced ? proposal : base)
                 .voterIds().stream().filter(status.succeeded()::contains).toList();
         int needed = isForced ? proposal.voterIds().size() : majority(base);
+        boolean isForcedRemoval = isForced && !proposal.nodeIds().containsAll(base.nodeIds());
         boolean isProposed = false;
         MemberReplies last = status;
         for (int attempt = 0; attempt < MAX_BALLOTS; attempt++) {
@@ -102,7 +130,7 @@ final class RevisionAgreement {
                     voters,
                     new MemberRequest(MemberRequest.Kind.PREPARE, base.sequence(), ballot, null, ChangeOptions.NONE));
             if (last.succeeded().size() >= needed) {
-                Revision value = isForced ? proposal : lastAccepted(last).orElse(proposal);
+                Revision value = isForcedRemoval ? proposal : lastAccepted(last).orElse(proposal);
                 isProposed |= value.equals(proposal);
                 last = network.call(
                         base,

@@ -57,6 +57,14 @@ public final class ClusterCodec {
         return reader.read(new DataInputStream(new ByteArrayInputStream(bytes, 1, end - 1)));
     }
 
+    /**
+     * Returns whether fields follow those of release 0.3.0. That release ignores them, so both releases can read each
+     * other's messages and state files.
+     */
+    public static boolean hasExtension(DataInputStream in) throws IOException {
+        return in.available() > 0;
+    }
+
     private static int checksum(byte[] bytes, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -29,8 +31,10 @@ public final class ConfigText {
 
     private static final Pattern NUMBER = Pattern.compile("[+]?[0-9]{1,18}");
 
+    private static final Pattern LINE_ENDING = Pattern.compile("\r?\n?\\z");
+
     /** A key with its value and the index of its line. */
-    record Item(String key, String value, int line) {}
+    public record Item(String key, String value, int line) {}
 
     /** A section with its dotted path, the indexes of the lines with its braces, and its own keys. */
     public record Section(String path, int first, int last, List<Item> items) {
@@ -154,6 +158,28 @@ public final class ConfigText {
                 .reduce((earlier, later) -> later);
     }
 
+    /** Returns an item's value as a node reads it: in UTF-8 or else in windows-1252, and with all inner blanks. */
+    public String exactValue(Item item) {
+        byte[] bytes = LINE_ENDING.matcher(lines.get(item.line())).replaceFirst("").getBytes(ISO_8859_1);
+        String line = new String(bytes, UTF_8);
+        if (!Arrays.equals(bytes, line.getBytes(UTF_8))) {
+            line = new String(bytes, Charset.forName("windows-1252"));
+        }
+        int start = line.indexOf(':') + 1;
+        int end = line.length();
+        while (start < end && isBlank(line.charAt(start))) {
+            start++;
+        }
+        while (end > start && isBlank(line.charAt(end - 1))) {
+            end--;
+        }
+        return line.substring(start, end);
+    }
+
+    private static boolean isBlank(char character) {
+        return character == ' ' || character == '\t' || character == '\u00a0';
+    }
+
     /** Returns a numeric value, or the default if it is missing or invalid. */
     public static long number(Optional<String> value, long defaultValue) {
         return value.filter(NUMBER.asMatchPredicate()).map(Long::parseLong).orElse(defaultValue);
@@ -241,6 +267,22 @@ public final class ConfigText {
                 section.first() > 0 && lines.get(section.first() - 1).isBlank();
         edited.subList(section.first() - (followsBlank ? 1 : 0), section.last() + 1)
                 .clear();
+        return new ConfigText(edited);
+    }
+
+    /** Replaces all sections with a path by those of another file. Both files must have such a section. */
+    public ConfigText withSectionsOf(ConfigText other, String path) {
+        List<String> edited = new ArrayList<>(lines);
+        List<Section> own = sections(path);
+        for (int index = own.size() - 1; index >= 0; index--) {
+            edited.subList(own.get(index).first(), own.get(index).last() + 1).clear();
+        }
+        edited.addAll(
+                own.get(0).first(),
+                other.sections(path).stream()
+                        .flatMap(section -> other.lines.subList(section.first(), section.last() + 1).stream())
+                        .map(line -> line.endsWith("\n") ? line : line + "\n")
+                        .toList());
         return new ConfigText(edited);
     }
 

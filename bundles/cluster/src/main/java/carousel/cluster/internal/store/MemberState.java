@@ -55,13 +55,19 @@ public record MemberState(Local local, Revision committed, Vote vote, Installed 
         out.writeLong(installed.sequence());
         out.writeUTF(installed.textDigest());
         out.writeUTF(installed.keyDigest());
+        Revision.writeOrigin(out, committed);
+        Revision.writeOrigin(out, vote.accepted());
     }
 
     public static MemberState read(DataInputStream in) throws IOException {
+        Local local = new Local(in.readInt(), in.readUTF(), ClusterCodec.readBytes(in, ClusterCodec.MAX_BYTES));
+        Revision committed = Revision.read(in);
+        Vote vote = new Vote(in.readLong(), in.readLong(), ClusterCodec.readOptional(in, Revision::read));
+        Installed installed = new Installed(in.readLong(), in.readUTF(), in.readUTF());
         return new MemberState(
-                new Local(in.readInt(), in.readUTF(), ClusterCodec.readBytes(in, ClusterCodec.MAX_BYTES)),
-                Revision.read(in),
-                new Vote(in.readLong(), in.readLong(), ClusterCodec.readOptional(in, Revision::read)),
-                new Installed(in.readLong(), in.readUTF(), in.readUTF()));
+                local,
+                committed.readOrigin(in),
+                new Vote(vote.promised(), vote.acceptedBallot(), Revision.readOrigin(in, vote.accepted())),
+                installed);
     }
 }

@@ -1,7 +1,9 @@
 package carousel.cluster.internal.store;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -56,6 +58,15 @@ public record NodeStore(MemberDisk disk, Path configuration) {
             return ConfigText.parse(content);
         } catch (IOException e) {
             throw new ClusterException("Cannot use " + file + ": " + e.getMessage() + ".");
+        }
+    }
+
+    /** Returns whether corosync.conf is hidden from other users, so that its copies must be too. */
+    public boolean isPrivate() throws ClusterException {
+        try {
+            return !Files.getPosixFilePermissions(configuration).contains(PosixFilePermission.OTHERS_READ);
+        } catch (IOException e) {
+            throw LocalDisk.failure("read", configuration, e);
         }
     }
 

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The complete state on which the members agree. A node can therefore skip any number of revisions.
@@ -19,9 +21,17 @@ import java.util.stream.Collectors;
  * @param key the cluster key
  * @param port the TCP port on which members accept each other's requests
  * @param highestNodeId the highest id that a node has had, so that the id of a removed node is not reused
+ * @param origin not part of the agreed state or of {@link #equals}, because nodes of release 0.3.0 drop it
  */
 public record Revision(
-        long sequence, long id, ConfigText text, Bytes key, List<ClusterMember> members, int port, int highestNodeId)
+        long sequence,
+        long id,
+        ConfigText text,
+        Bytes key,
+        List<ClusterMember> members,
+        int port,
+        int highestNodeId,
+        Origin origin)
         implements ClusterCodec.Writer {
     public static final int DEFAULT_PORT = 5420;
 
@@ -29,18 +39,18 @@ public record Revision(
     public static final int KEY_BYTES = 256;
 
     public static Revision first(ConfigText text, Bytes key, ClusterMember founder, int port) {
-        return new Revision(0, 0, text, key, List.of(founder), port, 0)
+        return new Revision(0, 0, text, key, List.of(founder), port, 0, Origin.UNKNOWN)
                 .with(text)
                 .numbered(1, 0);
     }
 
     public Revision numbered(long newSequence, long newId) {
-        return new Revision(newSequence, newId, text, key, members, port, highestNodeId);
+        return new Revision(newSequence, newId, text, key, members, port, highestNodeId, origin);
     }
 
     public Revision with(ConfigText newText) {
         int highest = ListedNode.all(newText).stream().mapToInt(ListedNode::id).reduce(highestNodeId, Math::max);
-        return new Revision(sequence, id, newText, key, members, port, highest);
+        return new Revision(sequence, id, newText, key, members, port, highest, origin);
     }
 
     /** Adds a member, or replaces the one with the same id. */
@@ -48,17 +58,21 @@ public record Revision(
         List<ClusterMember> all = new ArrayList<>(withoutMember(member.id()).members());
         all.add(member);
         all.sort(Comparator.comparingInt(ClusterMember::id));
-        return new Revision(sequence, id, text, key, List.copyOf(all), port, highestNodeId);
+        return new Revision(sequence, id, text, key, List.copyOf(all), port, highestNodeId, origin);
+    }
+
+    public Revision with(Origin newOrigin) {
+        return new Revision(sequence, id, text, key, members, port, highestNodeId, newOrigin);
     }
 
     public Revision withKey(Bytes newKey) {
-        return new Revision(sequence, id, text, newKey, members, port, highestNodeId);
+        return new Revision(sequence, id, text, newKey, members, port, highestNodeId, origin);
     }
 
     public Revision withoutMember(int nodeId) {
         List<ClusterMember> others =
                 members.stream().filter(member -> member.id() != nodeId).toList();
-        return new Revision(sequence, id, text, key, others, port, highestNodeId);
+        return new Revision(sequence, id, text, key, others, port, highestNodeId, origin);
     }
 
     public int joinPort() {
@@ -120,6 +134,40 @@ public record Revision(
                 ClusterCodec.readBytes(in, CryptoSettings.MAX_KEY_BYTES),
                 ClusterCodec.readList(in, ClusterMember::read),
                 in.readUnsignedShort(),
-                in.readInt());
+                in.readInt(),
+                Origin.UNKNOWN);
+    }
+
+    /** Writes the origin of a revision into the {@link ClusterCodec#hasExtension extension} of a message or file. */
+    public static void writeOrigin(DataOutputStream out, @Nullable Revision revision) throws IOException {
+        if (revision != null) {
+            revision.origin().write(out);
+        }
+    }
+
+    /** Completes a revision with the origin that {@link #writeOrigin} wrote, if the data has an extension. */
+    public Revision readOrigin(DataInputStream in) throws IOException {
+        return ClusterCodec.hasExtension(in) ? with(Origin.read(in)) : this;
+    }
+
+    public static @Nullable Revision readOrigin(DataInputStream in, @Nullable Revision revision) throws IOException {
+        return revision == null ? null : revision.readOrigin(in);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Revision that
+                && sequence == that.sequence
+                && id == that.id
+                && text.equals(that.text)
+                && key.equals(that.key)
+                && members.equals(that.members)
+                && port == that.port
+                && highestNodeId == that.highestNodeId;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(sequence, id);
     }
 }

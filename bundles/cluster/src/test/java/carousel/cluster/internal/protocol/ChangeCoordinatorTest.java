@@ -4,8 +4,10 @@ import static carousel.cluster.internal.protocol.SimulatedCluster.CONFIGURATION;
 import static carousel.cluster.internal.protocol.SimulatedCluster.setToken;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.config.ChangeEffect;
 import carousel.cluster.internal.Failures;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
@@ -175,7 +177,78 @@ class ChangeCoordinatorTest {
         NodeRuntime withFourth = new SimulatedNodeRuntime(first.store, () -> Set.of(1, 2, 3, 4));
         ChangeCoordinator coordinator = new ChangeCoordinator(first.participant, first, withFourth, cluster.random);
         Failures.expect(
-                "node 4", () -> coordinator.change(setToken(1), new ChangeOptions(false, true, true), line -> {}));
+                "node 4",
+                () -> coordinator.change(
+                        Change.of(setToken(1), new ChangeOptions(false, true, true), "root", "test"),
+                        line -> {},
+                        line -> {}));
+    }
+
+    @Test
+    void advisesToWaitForAMemberThatHasJustFailed() {
+        cluster.node(3).isUp = false;
+        NodeRuntime unaware = new SimulatedNodeRuntime(first.store, () -> Set.of(1, 2, 3));
+        ChangeCoordinator coordinator = new ChangeCoordinator(first.participant, first, unaware, cluster.random);
+        String message = assertThrows(
+                        ClusterException.class,
+                        () -> coordinator.change(Change.of(setToken(1), FORCE, "root", "test"), line -> {}, line -> {}))
+                .reason();
+        assertTrue(message.contains("If they have just failed or stopped, wait"), message);
+        assertFalse(message.contains("by hand"), message);
+    }
+
+    private void lacksProgram(int id, String reason, boolean isNew) {
+        cluster.node(id).host.findings =
+                new Findings(List.of(), List.of(new Findings.Rejection("application web", reason, isNew)));
+    }
+
+    @Test
+    void warnsWithTheNamesOfSomeHostsThatReject() throws ClusterException {
+        lacksProgram(1, "no program", true);
+        lacksProgram(3, "no program", true);
+        first.change(setToken(1));
+        assertTrue(
+                cluster.output.contains("Warning: n1, n3 would reject application web: no program."),
+                cluster.output::toString);
+    }
+
+    @Test
+    void needsForceIfAllRunningHostsRejectForAnyReason() throws ClusterException {
+        lacksProgram(1, "no program", false);
+        lacksProgram(2, "no user", true);
+        cluster.node(3).isUp = false;
+        Failures.expect("n2 would reject application web: no user", () -> first.change(setToken(1)));
+        assertEquals(before, cluster.newest());
+        first.change(setToken(1), FORCE);
+    }
+
+    @Test
+    void oldRejectionDoesNotBlockOtherChanges() throws ClusterException {
+        List.of(1, 2, 3).forEach(id -> lacksProgram(id, "no program", false));
+        first.change(setToken(1));
+        assertFalse(cluster.output.toString().contains("reject"), cluster.output::toString);
+    }
+
+    private ChangeResult previewOnTerminal(ChangeCoordinator.Edit edit) throws ClusterException {
+        return first.change(Change.of(edit, ChangeOptions.NONE, "root", "test").with(Change.Condition.NOT_DISRUPTIVE));
+    }
+
+    @Test
+    void makesADisruptiveChangeOnlyAsItWasConfirmed() throws ClusterException {
+        assertEquals(ChangeResult.State.APPLIED, previewOnTerminal(setToken(1)).state());
+        cluster.node(2).host.findings = new Findings(List.of(ChangeEffect.disruptive("Web stops.")), List.of());
+        ChangeResult preview = previewOnTerminal(setToken(2));
+        assertEquals(ChangeResult.State.UNCONFIRMED, preview.state());
+        assertTrue(cluster.output.contains("  Web stops."));
+        assertEquals(preview.base(), cluster.newest());
+        assertEquals(
+                preview.next().text(), first.change(Edits.confirmed(preview)).text());
+
+        ChangeResult overtaken = previewOnTerminal(remove("n3"));
+        assertEquals(ChangeResult.State.UNCONFIRMED, overtaken.state());
+        Revision other = cluster.node(2).change(setToken(3));
+        Failures.expect("user2 on n2", () -> first.change(Edits.confirmed(overtaken)));
+        assertEquals(other, cluster.healAndCheck());
     }
 
     @Test

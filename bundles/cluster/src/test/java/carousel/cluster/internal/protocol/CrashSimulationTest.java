@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.cluster.internal.protocol.SimulatedCluster.Machine;
 import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.Revision;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -115,6 +116,8 @@ class CrashSimulationTest {
         private final Set<Machine> busy = new HashSet<>();
         private final List<Revision> confirmed = new ArrayList<>();
         private final Set<String> denied = new HashSet<>();
+        private final List<ConfigText> copies = new ArrayList<>();
+        private final Set<String> addedByCopies = new HashSet<>();
         private int nextToken = 1000;
 
         RandomRun(int seed) throws ClusterException {
@@ -132,7 +135,10 @@ class CrashSimulationTest {
             for (int i = 0; i < 25; i++) {
                 operate();
             }
-            cluster.healAndCheck();
+            Revision newest = cluster.healAndCheck();
+            assertTrue(
+                    newest.text().settings().containsAll(addedByCopies),
+                    "a copy of the file has undone a confirmed change");
             assertTrue(cluster.history.values().containsAll(confirmed), "a confirmed change was lost");
             for (Revision revision : cluster.history.values()) {
                 assertTrue(
@@ -181,12 +187,23 @@ class CrashSimulationTest {
             busy.remove(machine);
         }
 
+        /** Adds a key to one of the last two copies that any node has made, and applies the result. */
+        private void applyCopy(Machine machine) throws ClusterException {
+            copies.add(machine.participant.committed().text());
+            String key = "added" + nextToken++;
+            ConfigText file = copies.get(Math.max(0, copies.size() - 1 - random.nextInt(2)))
+                    .with("logging", key, "yes");
+            confirmed.add(machine.change(base -> machine.edits().apply(base, file, false, warning -> {})));
+            addedByCopies.add("logging." + key + ": yes");
+        }
+
         private void command(Machine machine) throws ClusterException {
-            switch (random.nextInt(10)) {
+            switch (random.nextInt(13)) {
                 case 0 -> CrashSimulationTest.run(cluster, machine, "join");
                 case 1 -> CrashSimulationTest.run(cluster, machine, cluster.machines.size() > 2 ? "remove" : "join");
                 case 2, 3 -> confirmed.add(machine.change(cluster.rotateKey()));
                 case 4, 5 -> machine.recover();
+                case 6, 7, 8 -> applyCopy(machine);
                 default -> {
                     int token = nextToken++;
                     try {

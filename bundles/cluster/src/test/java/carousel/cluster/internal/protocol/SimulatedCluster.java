@@ -1,6 +1,7 @@
 package carousel.cluster.internal.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import carousel.cluster.internal.store.MemberDisk;
 import carousel.cluster.internal.store.MemberState;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Revision;
+import carousel.cluster.internal.store.RevisionHistory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,7 +106,15 @@ public final class SimulatedCluster {
         install(ListedNode.named(revision.text(), name).id(), revision);
     }
 
-    private void install(int id, Revision revision) {
+    /** Gives a node's place to a new machine with another TLS key. */
+    void replace(Machine member, String name) throws ClusterException {
+        String fingerprint = name + "-" + random.nextLong();
+        Revision revision = member.change(base -> Edits.replace(
+                base, name, List.of(), fingerprint, member.host.ring().members()));
+        install(ListedNode.named(revision.text(), name).id(), revision);
+    }
+
+    void install(int id, Revision revision) {
         MemberState state = MemberState.initial(new MemberState.Local(id, "", Bytes.EMPTY), revision);
         Machine machine = new Machine(state);
         machines.put(id, machine);
@@ -141,6 +151,13 @@ public final class SimulatedCluster {
                 machine.assertHas(newest);
                 assertTrue(machine.participant.isVoter());
                 assertNull(machine.participant.state().vote().accepted());
+                for (RevisionHistory.Entry entry : machine.participant.history().entries(newest)) {
+                    assertEquals(
+                            Objects.requireNonNull(history.get(entry.sequence()))
+                                    .withKey(Bytes.EMPTY),
+                            machine.participant.history().read(entry.sequence()).orElseThrow(),
+                            "a history holds only decided revisions, without their keys");
+                }
             }
         }
         return newest;
@@ -170,6 +187,10 @@ public final class SimulatedCluster {
         ChangeParticipant participant;
         boolean isUp;
         int partition;
+
+        /** Whether the machine runs release 0.3.0, and therefore responds without findings. */
+        boolean isOlder;
+
         Predicate<Path> unwritable = file -> false;
 
         Machine(MemberState state) {
@@ -211,11 +232,23 @@ public final class SimulatedCluster {
         }
 
         Revision change(ChangeCoordinator.Edit edit, ChangeOptions options) throws ClusterException {
-            return new ChangeCoordinator(participant, this, host, random).change(edit, options, output::add);
+            return change(Change.of(edit, options, "user" + id, "test")).next();
+        }
+
+        ChangeResult change(Change change) throws ClusterException {
+            return coordinator().change(change, output::add, output::add);
+        }
+
+        ChangeCoordinator coordinator() {
+            return new ChangeCoordinator(participant, this, host, random);
+        }
+
+        HistoryEdits edits() {
+            return new HistoryEdits(participant.history(), "");
         }
 
         void recover() throws ClusterException {
-            new ChangeCoordinator(participant, this, host, random).recover();
+            coordinator().completeHistory(coordinator().recover());
         }
 
         void assertHas(Revision revision) throws ClusterException {
@@ -271,18 +304,28 @@ public final class SimulatedCluster {
             for (int nodeId : order) {
                 inFlight.run();
                 step();
-                replies.put(nodeId, deliver(machines.get(nodeId), request));
+                replies.put(
+                        nodeId,
+                        deliver(
+                                machines.get(nodeId),
+                                revision.member(nodeId).orElseThrow().fingerprint(),
+                                request));
             }
             step();
             return new MemberReplies(revision, replies);
         }
 
-        private MemberReply deliver(@Nullable Machine target, MemberRequest request) {
-            if (target == null || !reaches(target)) {
+        private MemberReply deliver(@Nullable Machine target, String expectedPeer, MemberRequest request) {
+            if (target == null || !reaches(target) || !expectedPeer.equals(target.fingerprint)) {
                 return MemberReply.unreachable("Not reachable.");
             }
             try {
                 MemberReply reply = target.participant.handle(fingerprint, request);
+                if (target.isOlder) {
+                    assertNotEquals(MemberRequest.Kind.HISTORY, request.kind(), "release 0.3.0 cannot read this");
+                    reply = new MemberReply(
+                            reply.result(), reply.text(), reply.progress(), reply.revision(), Findings.NONE, true);
+                }
                 return target.partition == partition ? reply : MemberReply.unreachable("The reply was lost.");
             } catch (Killed e) {
                 return MemberReply.unreachable("Connection reset.");

@@ -25,6 +25,8 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
     /** A setting that passes the validation, but fails the reload. */
     volatile String unloadableSetting = "";
 
+    volatile Findings findings = Findings.NONE;
+
     public volatile boolean isStopped;
     private volatile long version;
     private volatile @Nullable Bytes key;
@@ -49,12 +51,12 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
     }
 
     @Override
-    public List<String> validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException {
+    public Validation validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException {
         duringValidation.run();
         if (text.settings().contains(invalidSetting)) {
             throw new ClusterException("Invalid " + invalidSetting);
         }
-        return List.of();
+        return new Validation(List.of(), findings);
     }
 
     @Override

@@ -1,0 +1,179 @@
+package carousel.cluster.internal.command;
+
+import carousel.cluster.internal.ManagedNode;
+import carousel.cluster.internal.preview.SettingsDiff;
+import carousel.cluster.internal.protocol.Change;
+import carousel.cluster.internal.protocol.ChangeCoordinator;
+import carousel.cluster.internal.protocol.ChangeOptions;
+import carousel.cluster.internal.protocol.ChangeResult;
+import carousel.cluster.internal.protocol.Edits;
+import carousel.cluster.internal.protocol.HistoryEdits;
+import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.ListedNode;
+import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Revision;
+import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
+import carousel.text.command.Caller;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one subcommand that changes the configuration. No lock is held while it waits for its user. */
+final class ChangeCommands {
+    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+    private static final String NOTHING_CHANGED = "Nothing was changed.";
+
+    private final CommandContext context;
+    private final CommandLine line;
+    private final Caller caller;
+    private final ManagedNode node;
+    private final HistoryEdits edits;
+    private final ChangeOptions options;
+
+    /** The lines that --json collects instead of printing them. */
+    private final List<String> messages = new ArrayList<>();
+
+    ChangeCommands(CommandContext context) throws ClusterException {
+        this.context = context;
+        line = context.line();
+        caller = context.caller();
+        node = context.component().node();
+        edits = context.historyEdits();
+        options = new ChangeOptions(line.has("--dry-run"), line.has("--force"), line.has("--overwrite"));
+    }
+
+    void run() throws ClusterException, CommandFailure {
+        List<String> operands = line.operands();
+        int localId = node.participant().nodeId();
+        ChangeResult result = switch (line.subcommand()) {
+            case "remove" -> make(change(base -> Edits.remove(base, operands, localId)));
+            case "add-link" -> make(change(base -> Edits.addLink(base, operands)));
+            case "remove-link" -> {
+                int link = (int) line.parseNumber("NUMBER", operands.get(0), 0, ListedNode.MAX_LINKS - 1);
+                yield make(change(base -> Edits.removeLink(base, link)));
+            }
+            case "rotate-key" -> {
+                Bytes key = Bytes.random(new SecureRandom(), Revision.KEY_BYTES);
+                yield make(change(base -> Edits.rotateKey(base, key, options.isForced())));
+            }
+            case "edit" -> edit();
+            case "rollback" -> rollBack();
+            case "apply" -> {
+                ConfigText text = context.component().store().readText(context.file(operands.get(0)));
+                yield make(change(base -> edits.apply(base, text, options.isForced(), this::print)));
+            }
+            default -> throw new IllegalStateException("No code handles the subcommand " + line.subcommand());
+        };
+        if (line.isJson()) {
+            context.print(json(result));
+        }
+    }
+
+    private void print(String text) {
+        if (line.isJson()) {
+            messages.add(text);
+        } else {
+            context.print(text);
+        }
+    }
+
+    private Change change(ChangeCoordinator.Edit edit) {
+        return change(edit, (line.subcommand() + " " + String.join(" ", line.operands())).strip());
+    }
+
+    private Change change(ChangeCoordinator.Edit edit, String action) {
+        return Change.of(edit, options, caller.user(), action + (options.isForced() ? " --force" : ""));
+    }
+
+    /** Makes a change. On a terminal, a disruptive one is previewed first, and then made exactly as it was shown. */
+    private ChangeResult make(Change change) throws ClusterException {
+        if (!options.isDryRun()) {
+            LOG.info("Running \"cluster {}\" for {}", Printable.of(change.action()), Printable.of(change.user()));
+        }
+        boolean asks = caller.hasTerminal() && !line.has("--yes");
+        ChangeResult preview =
+                node.change(asks ? change.with(Change.Condition.NOT_DISRUPTIVE) : change, this::print, this::print);
+        if (preview.state() != ChangeResult.State.UNCONFIRMED) {
+            return preview;
+        }
+        messages.forEach(message -> context.terminal().error(ClusterSyntax.printable(message)));
+        if (!caller.confirm("This change can interrupt services. Make it?")) {
+            throw new ClusterException("The change was not confirmed. " + NOTHING_CHANGED);
+        }
+        return node.change(change.with(Edits.confirmed(preview)), text -> {}, this::print);
+    }
+
+    private ChangeResult rollBack() throws ClusterException, CommandFailure {
+        long version = line.operands().isEmpty()
+                ? -1
+                : line.parseNumber("VERSION", line.operands().get(0), 0, Long.MAX_VALUE);
+        Revision seen = node.newest(false, NOTHING_CHANGED);
+        Revision earlier = version < 0 ? edits.beforeLastSettingsChange(seen) : edits.version(seen, version);
+        ChangeCoordinator.Edit edit = base -> edits.rollBack(Edits.unchangedSince(seen, base), earlier, this::print);
+        return make(change(edit, "rollback " + earlier.text().version()).with(Change.Condition.NO_OLDER_NODES));
+    }
+
+    private ChangeResult edit() throws ClusterException {
+        if (!caller.canEdit()) {
+            throw new ClusterException("This session cannot run an editor. Run \"carousel cluster edit\" on a node, or"
+                    + " edit a copy of corosync.conf and use \"carousel cluster apply\".");
+        }
+        Revision opened = node.newest(false, NOTHING_CHANGED);
+        byte[] content =
+                NodeStore.localText(opened.text(), edits.keyFile()).bytes().array();
+        while (true) {
+            content = caller.edit(content).orElseThrow(() -> new ClusterException(NOTHING_CHANGED));
+            try {
+                ConfigText text = parse(content);
+                return make(change(base -> edits.edit(base, opened, text)).with(Change.Condition.NO_OLDER_NODES));
+            } catch (ClusterException e) {
+                boolean canBeCorrected = !e.isUndecided()
+                        && node.participant().committed().text().equals(opened.text());
+                if (!canBeCorrected || !caller.hasTerminal()) {
+                    throw e;
+                }
+                context.terminal().error(ClusterSyntax.printable(e.reason()));
+                messages.clear();
+                if (!caller.confirm("Edit the file again?")) {
+                    throw new ClusterException("The edit was not applied.");
+                }
+            }
+        }
+    }
+
+    private static ConfigText parse(byte[] content) throws ClusterException {
+        try {
+            return ConfigText.parse(new Bytes(content));
+        } catch (IOException e) {
+            throw new ClusterException("Cannot use the edited file: " + e.getMessage() + ". " + NOTHING_CHANGED);
+        }
+    }
+
+    private String json(ChangeResult result) {
+        JsonObject json = new JsonObject()
+                .with("result", result.state().name().toLowerCase(Locale.ROOT))
+                .with("previous_config_version", result.base().text().version())
+                .with("config_version", result.next().text().version())
+                .with("new_key", !result.base().key().equals(result.next().key()));
+        return SettingsDiff.between(result.base().text(), result.next().text())
+                .addTo(json)
+                .with(
+                        "effects",
+                        result.effects().stream()
+                                .map(effect -> new JsonObject()
+                                        .with("description", effect.description())
+                                        .with("disruptive", effect.isDisruptive()))
+                                .toList())
+                .with("messages", messages)
+                .text();
+    }
+}

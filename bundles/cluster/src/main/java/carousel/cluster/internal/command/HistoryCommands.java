@@ -1,0 +1,129 @@
+package carousel.cluster.internal.command;
+
+import carousel.cluster.internal.ManagedNode;
+import carousel.cluster.internal.preview.RevisionDiff;
+import carousel.cluster.internal.preview.SettingsDiff;
+import carousel.cluster.internal.store.Backup;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.Origin;
+import carousel.cluster.internal.store.Revision;
+import carousel.cluster.internal.store.RevisionHistory;
+import carousel.text.Json.JsonObject;
+import carousel.text.TextTable;
+import carousel.text.command.CommandLine;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Runs one of the subcommands that read the configuration and its history: history, diff and backup. */
+final class HistoryCommands {
+    private final CommandContext context;
+    private final CommandLine line;
+    private final NodeStore store;
+    private final RevisionHistory history;
+    private final String localName;
+    private final Revision newest;
+
+    HistoryCommands(CommandContext context) throws ClusterException {
+        this.context = context;
+        line = context.line();
+        store = context.component().store();
+        ManagedNode node = context.component().node();
+        history = node.participant().history();
+        newest = node.newest(line.has("--force"), "To use this node's own copy, add --force.");
+        localName = newest.name(node.participant().nodeId());
+    }
+
+    void history() {
+        TextTable table = new TextTable("Version", "Time", "Node", "User", "Command");
+        List<JsonObject> list = new ArrayList<>();
+        for (RevisionHistory.Entry entry : history.entries(newest)) {
+            Origin origin = entry.origin();
+            JsonObject json = new JsonObject().with("config_version", entry.version());
+            if (origin.isKnown()) {
+                table.row(entry.version(), origin.time(), origin.node(), origin.user(), origin.action());
+                json.with("time", origin.time())
+                        .with("node", origin.node())
+                        .with("user", origin.user())
+                        .with("command", origin.action());
+            } else {
+                table.row(entry.version(), "-", "-", "-", "(made or passed on by Carousel 0.3.0)");
+            }
+            list.add(json);
+        }
+        context.print(
+                line.isJson()
+                        ? new JsonObject()
+                                .with("config_version", newest.text().version())
+                                .with("history", list)
+                                .text()
+                        : table.toString().stripTrailing());
+    }
+
+    /** One side of a comparison: a version from the history, or a file. */
+    private record Side(String name, Revision revision, boolean isFile) {
+        static Side of(Revision revision) {
+            return new Side("config_version " + revision.text().version(), revision, false);
+        }
+
+        JsonObject json() {
+            return isFile
+                    ? new JsonObject().with("file", name)
+                    : new JsonObject().with("config_version", revision.text().version());
+        }
+    }
+
+    void diff() throws ClusterException {
+        List<String> operands = line.operands();
+        Side first = operands.isEmpty() ? Side.of(context.historyEdits().previous(newest)) : side(operands.get(0));
+        Side second = operands.size() == 2 ? side(operands.get(1)) : Side.of(newest);
+        // A single file is a proposal, so it is the new side.
+        boolean isReversed = operands.size() == 1 && first.isFile();
+        Side old = isReversed ? second : first;
+        Side now = isReversed ? first : second;
+        if (line.isJson()) {
+            context.print(
+                    SettingsDiff.between(old.revision().text(), now.revision().text())
+                            .addTo(new JsonObject().with("old", old.json()).with("new", now.json()))
+                            .text());
+            return;
+        }
+        context.print("Changes from " + old.name() + " to " + now.name() + ":");
+        RevisionDiff.lines(old.revision(), now.revision()).forEach(context::print);
+    }
+
+    private Side side(String operand) throws ClusterException {
+        return operand.matches("[0-9]{1,18}")
+                ? Side.of(context.historyEdits().version(newest, Long.parseLong(operand)))
+                : new Side(operand, newest.with(store.readText(context.file(operand))), true);
+    }
+
+    void backup() throws ClusterException {
+        Path file = context.file(line.operands().get(0));
+        Origin origin = Origin.now(localName, context.caller().user(), "backup");
+        Backup backup = Backup.of(origin, newest, store.isPrivate(), history);
+        backup.save(file, line.has("--overwrite"));
+        List<String> others = Stream.of("secretfile", "certfile", "keyfile", "cafile")
+                .flatMap(key -> newest.text().value("satellites", key).stream())
+                .toList();
+        if (line.isJson()) {
+            context.print(new JsonObject()
+                    .with("file", file.toString())
+                    .with("cluster", newest.text().clusterName())
+                    .with("config_version", newest.text().version())
+                    .with("earlier_versions", backup.earlier().size())
+                    .with("not_included", others)
+                    .text());
+            return;
+        }
+        context.print("Wrote config_version " + newest.text().version() + ", "
+                + backup.earlier().size() + " earlier versions and the cluster key to " + file + ".");
+        if (!others.isEmpty()) {
+            context.print("Save these files of the satellites' parents too: " + String.join(", ", others) + ".");
+        }
+        context.print(
+                "Keep it secret, and outside the cluster. \"carousel cluster restore\" rebuilds the cluster from it.");
+    }
+}

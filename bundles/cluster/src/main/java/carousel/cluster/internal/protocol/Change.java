@@ -1,0 +1,34 @@
+package carousel.cluster.internal.protocol;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * A change that a command requests.
+ *
+ * @param user the user for the history
+ * @param action the subcommand and its operands, for the history
+ */
+public record Change(
+        ChangeCoordinator.Edit edit, ChangeOptions options, String user, String action, Set<Condition> conditions) {
+    public enum Condition {
+        /** The change fails if a running node has release 0.3.0. */
+        NO_OLDER_NODES,
+        /** The change is only previewed if it would interrupt a service. */
+        NOT_DISRUPTIVE
+    }
+
+    public static Change of(ChangeCoordinator.Edit edit, ChangeOptions options, String user, String action) {
+        return new Change(edit, options, user, action, Set.of());
+    }
+
+    public Change with(ChangeCoordinator.Edit newEdit) {
+        return new Change(newEdit, options, user, action, conditions);
+    }
+
+    public Change with(Condition condition) {
+        Set<Condition> all = EnumSet.of(condition);
+        all.addAll(conditions);
+        return new Change(edit, options, user, action, all);
+    }
+}

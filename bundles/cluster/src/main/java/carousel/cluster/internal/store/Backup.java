@@ -1,0 +1,106 @@
+package carousel.cluster.internal.store;
+
+import carousel.text.file.AtomicFiles;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Everything that {@code cluster restore} needs. It has no node's private TLS key, because each machine makes its own.
+ *
+ * @param current the agreed configuration, with the cluster key
+ * @param isPrivate whether corosync.conf is hidden from other users
+ * @param earlier the history before the current revision, the newest first
+ */
+public record Backup(Origin origin, Revision current, boolean isPrivate, List<Revision> earlier)
+        implements ClusterCodec.Writer {
+    private static final String MAGIC = "Carousel cluster backup";
+
+    /** Creates a backup with as much of the history as fits into {@link ClusterCodec#MAX_BYTES}. */
+    public static Backup of(Origin origin, Revision current, boolean isPrivate, RevisionHistory history) {
+        List<Revision> earlier = new ArrayList<>();
+        int bytes = ClusterCodec.encode(new Backup(origin, current, isPrivate, List.of()))
+                .length();
+        for (long sequence = current.sequence() - 1; sequence >= RevisionHistory.oldestSequence(current); sequence--) {
+            Optional<Revision> revision = history.read(sequence);
+            if (revision.isPresent()) {
+                bytes += ClusterCodec.encode(out -> write(out, revision.get())).length();
+                if (bytes > ClusterCodec.MAX_BYTES) {
+                    break;
+                }
+                earlier.add(revision.get());
+            }
+        }
+        return new Backup(origin, current, isPrivate, List.copyOf(earlier));
+    }
+
+    /** Writes a file that only its owner can read. It replaces an earlier backup, but no other file unless told to. */
+    public void save(Path file, boolean overwrites) throws ClusterException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                throw new ClusterException("Cannot write " + file + ": it is not a regular file.");
+            }
+            try {
+                load(file);
+            } catch (ClusterException e) {
+                if (!overwrites) {
+                    throw new ClusterException(
+                            file + " exists and is not a backup. Choose another name, or replace it with --overwrite.");
+                }
+            }
+        }
+        try {
+            AtomicFiles.writePrivate(file, ClusterCodec.encode(this).array());
+        } catch (IOException e) {
+            throw LocalDisk.failure("write", file, e);
+        }
+    }
+
+    public static Backup load(Path file) throws ClusterException {
+        Bytes content = new LocalDisk().read(file);
+        if (content == null) {
+            throw new ClusterException("The file " + file + " does not exist.");
+        }
+        try {
+            return ClusterCodec.decode(content, Backup::read);
+        } catch (IOException e) {
+            throw new ClusterException(file + " is not an intact file of \"carousel cluster backup\": "
+                    + (e.getMessage() == null ? "it is truncated" : e.getMessage()) + ".");
+        }
+    }
+
+    @Override
+    public void write(DataOutputStream out) throws IOException {
+        out.writeUTF(MAGIC);
+        origin.write(out);
+        write(out, current);
+        out.writeBoolean(isPrivate);
+        out.writeShort(earlier.size());
+        for (Revision revision : earlier) {
+            write(out, revision);
+        }
+    }
+
+    private static void write(DataOutputStream out, Revision revision) throws IOException {
+        revision.write(out);
+        Revision.writeOrigin(out, revision);
+    }
+
+    private static Backup read(DataInputStream in) throws IOException {
+        if (!in.readUTF().equals(MAGIC)) {
+            throw new IOException("it has other content");
+        }
+        return new Backup(
+                Origin.read(in), readRevision(in), in.readBoolean(), ClusterCodec.readList(in, Backup::readRevision));
+    }
+
+    private static Revision readRevision(DataInputStream in) throws IOException {
+        return Revision.read(in).with(Origin.read(in));
+    }
+}

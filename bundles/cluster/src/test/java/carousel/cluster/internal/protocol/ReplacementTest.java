@@ -1,0 +1,161 @@
+package carousel.cluster.internal.protocol;
+
+import static carousel.cluster.internal.protocol.SimulatedCluster.setToken;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.cluster.internal.Failures;
+import carousel.cluster.internal.protocol.SimulatedCluster.Machine;
+import carousel.cluster.internal.store.Backup;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.Origin;
+import carousel.cluster.internal.store.Revision;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replaces one machine, or all of them from a backup. */
+class ReplacementTest {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void replacementKeepsTheFileWhereverItsInitiatorIsKilled(int size) throws ClusterException {
+        for (int step = 0; ; step++) {
+            SimulatedCluster cluster = new SimulatedCluster(size, step);
+            Revision before = cluster.newest();
+            Machine member = cluster.node(1);
+            cluster.machines.remove(2);
+            AtomicInteger left = new AtomicInteger(step);
+            cluster.atStep = () -> member.isUp &= left.getAndDecrement() != 0;
+            boolean isReplaced = SimulatedCluster.attempt(() -> cluster.replace(member, "n2"));
+            cluster.atStep = () -> {};
+            if (!isReplaced) {
+                assertFalse(member.isUp);
+                member.boot();
+                // The first repetition may only finish the interrupted change.
+                if (!SimulatedCluster.attempt(() -> cluster.replace(member, "n2"))) {
+                    cluster.replace(member, "n2");
+                }
+            }
+            Revision result = cluster.healAndCheck();
+            assertEquals(before.text(), result.text());
+            assertEquals(before.voterIds(), result.voterIds());
+            assertFalse(result.trusts("n2"));
+            if (isReplaced) {
+                return;
+            }
+        }
+    }
+
+    @Test
+    void survivorOfTwoKeepsAChangeThatTheLostNodeHadConfirmed() throws ClusterException {
+        SimulatedCluster cluster = new SimulatedCluster(2, 1);
+        Machine survivor = cluster.node(1);
+        cluster.inFlight = () -> {
+            if (survivor.participant.state().vote().accepted() != null) {
+                survivor.partition = 1;
+            }
+        };
+        Revision confirmed = cluster.node(2).change(setToken(7000));
+        cluster.inFlight = () -> {};
+        cluster.machines.remove(2);
+        survivor.partition = 0;
+        Failures.expect("try again", () -> cluster.replace(survivor, "n2"));
+        cluster.replace(survivor, "n2");
+        assertEquals(confirmed.text(), cluster.healAndCheck().text());
+    }
+
+    @Test
+    void rejectsARunningNodeAnotherAddressAndAMinority() throws ClusterException {
+        SimulatedCluster cluster = new SimulatedCluster(3, 1);
+        Machine first = cluster.node(1);
+        Revision before = cluster.newest();
+        Failures.expect("still running", () -> cluster.replace(first, "n2"));
+        Failures.expect(
+                "still running", () -> first.change(base -> Edits.replace(base, "n2", List.of(), "new", Set.of(1))));
+        Failures.expect("add --replace", () -> cluster.join(first, "n2"));
+        Failures.expect("The nodes are n1, n2, n3", () -> cluster.replace(first, "n4"));
+        Failures.expect(
+                "needs its address n2-a,n2-b", () -> Edits.replace(before, "n2", List.of("x", "y"), "new", Set.of()));
+        cluster.node(2).isUp = false;
+        cluster.node(3).isUp = false;
+        Failures.expect("needs 2 of the 3", () -> cluster.replace(first, "n2"));
+        assertEquals(before, cluster.healAndCheck());
+    }
+
+    @Test
+    void replacedMachineStopsIfItReturns() throws ClusterException {
+        SimulatedCluster cluster = new SimulatedCluster(3, 1);
+        Machine old = cluster.node(3);
+        old.isUp = false;
+        cluster.replace(cluster.node(1), "n3");
+        old.boot();
+        Failures.expect("was removed", old::recover);
+        assertTrue(old.host.isStopped);
+    }
+
+    @Test
+    void rebuildsAllMachinesFromABackup(@TempDir Path directory) throws Exception {
+        SimulatedCluster cluster = new SimulatedCluster(3, 1);
+        cluster.node(1).change(base -> Edits.remove(base, List.of("n3"), 1));
+        cluster.join(cluster.node(1), "unfinished");
+        Revision saved = cluster.newest();
+        Path file = directory.resolve("backup");
+        Backup.of(
+                        Origin.now("n1", "root", "backup"),
+                        saved,
+                        true,
+                        cluster.node(1).participant.history())
+                .save(file, false);
+        cluster.machines.clear();
+
+        Backup backup = Backup.load(file);
+        assertEquals(saved.sequence() - 1, backup.earlier().size());
+        assertEquals(saved.origin(), backup.current().origin());
+        cluster.install(2, Edits.restore(backup.current(), List.of("n1=x,y"), "n2", "founder", saved.port()));
+        assertEquals(
+                new ConfiguredVotes(3, 2, 1, 0),
+                ConfiguredVotes.of(cluster.newest().text(), cluster.node(2).host.ring()));
+        cluster.replace(cluster.node(2), "n1");
+        cluster.replace(cluster.node(2), "unfinished");
+        Revision result = cluster.healAndCheck();
+        assertEquals(List.of(1, 2, 4), result.voterIds());
+        assertEquals(Map.of(0, "x", 1, "y"), result.node(1).addresses());
+        assertEquals(saved.key(), result.key());
+        cluster.node(1).change(setToken(1));
+
+        Failures.expect("one address for each link", () -> Edits.restore(saved, List.of("n1=x"), "n1", "new", 1));
+        Failures.expect("Two nodes", () -> Edits.restore(saved, List.of("n1=n2-a,y"), "n1", "new", 1));
+        Failures.expect("no node \"n3\"", () -> Edits.restore(saved, List.of(), "n3", "new", 1));
+    }
+
+    @Test
+    void backupIsPrivateAndReplacesOnlyABackup(@TempDir Path directory) throws Exception {
+        SimulatedCluster cluster = new SimulatedCluster(1, 1);
+        Backup backup = Backup.of(
+                Origin.UNKNOWN,
+                cluster.newest(),
+                false,
+                cluster.node(1).participant.history());
+        Path file = Files.writeString(directory.resolve("file"), "notes");
+        Failures.expect("is not a backup", () -> backup.save(file, false));
+        assertEquals("notes", Files.readString(file));
+        Failures.expect("not a regular file", () -> backup.save(directory, true));
+        backup.save(file, true);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        backup.save(file, false);
+        assertEquals(PosixFilePermissions.fromString("rw-------"), Files.getPosixFilePermissions(file));
+        byte[] content = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(content, content.length - 1));
+        Failures.expect("not an intact file", () -> Backup.load(file));
+    }
+}
