@@ -18,6 +18,8 @@ public final class MaglevValidator implements SectionValidator {
             Pattern.compile("maglev\\.(?:floating\\.[^.]+\\.priority|tunnel6?)\\.([0-9]{1,10})");
     private static final Pattern APPLICATION_KEY = Pattern.compile("maglev\\.floating\\.[^.]+\\.application");
     private static final Pattern APPLICATION_NAME = Pattern.compile("sam\\.application\\.[0-9]+\\.name");
+    private static final Pattern NOTIFY_KEY =
+            Pattern.compile("maglev\\.command\\.([^.]+)\\.notify(?:_(?:master|backup|fault|stop|as))?");
     private static final Pattern COMMAND_KEY = Pattern.compile("maglev\\.command\\.(.+)");
 
     @Override
@@ -48,6 +50,13 @@ public final class MaglevValidator implements SectionValidator {
                         .noneMatch(entry -> entry.getValue().equals(value)
                                 && APPLICATION_NAME.matcher(entry.getKey()).matches())) {
             return "the application " + Printable.of(value) + ", which is not in the section sam";
+        }
+        Matcher notify = NOTIFY_KEY.matcher(key);
+        if (notify.matches()) {
+            String section = "maglev.floating." + notify.group(1) + ".";
+            return keys.keySet().stream().anyMatch(other -> other.startsWith(section))
+                    ? null
+                    : "the floating address " + notify.group(1) + ", which is not in maglev.floating";
         }
         Matcher command = COMMAND_KEY.matcher(key);
         if (command.matches() && !"command".equals(keys.get("maglev.check." + command.group(1) + ".type"))) {

@@ -45,6 +45,7 @@ class MaglevValidatorTest {
     @Test
     void acceptsNamesThatExist() {
         assertEquals(List.of(), validator.validate(file(VALID)));
+        assertEquals(List.of(), validator.validate(with("command.web.notify_master", "/bin/true")));
         assertEquals(List.of(), validator.effects(file(VALID), file(VALID)));
     }
 
@@ -54,6 +55,7 @@ class MaglevValidatorTest {
             floating.web.application | nobody    | the application nobody, which is not in the section sam
             floating.web.priority.3  | 100       | the node id 3, which is not in the nodelist
             tunnel.4294967295        | 10.0.0.9  | the node id 4294967295, which is not in the nodelist
+            command.wbe.notify       | /bin/true | the floating address wbe, which is not in maglev.floating
             command.aliev            | /bin/true | the check aliev, but maglev.check has none of that name with the type command
             """)
     void reportsNamesThatReferToNothing(String key, String value, String missing) {
