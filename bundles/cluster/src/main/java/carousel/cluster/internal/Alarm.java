@@ -1,6 +1,6 @@
 package carousel.cluster.internal;
 
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ final class Alarm implements AutoCloseable {
     Alarm(String name, Runnable task) {
         this.name = name;
         this.task = task;
-        thread = new ScheduledThreadPoolExecutor(1, DaemonThreads.named(name));
+        thread = ThreadPools.timer(name);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 

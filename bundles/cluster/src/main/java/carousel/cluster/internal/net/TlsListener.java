@@ -1,7 +1,7 @@
 package carousel.cluster.internal.net;
 
 import carousel.api.config.AddressText;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.text.Printable;
 import carousel.text.log.LogLimiter;
 import carousel.tls.NodeIdentity;
@@ -80,7 +80,7 @@ public final class TlsListener implements AutoCloseable {
                 if (!isClosed && !servers.containsKey(address)) {
                     Server server = new Server(address);
                     servers.put(address, server);
-                    DaemonThreads.start("carousel-cluster-accept", () -> acceptAll(server));
+                    ThreadPools.startWhenPossible("carousel-cluster-accept", () -> acceptAll(server));
                 }
             } catch (IOException e) {
                 failures.add("Cannot listen on TCP port " + port + " of " + AddressText.of(address.getAddress()) + ": "
@@ -95,7 +95,7 @@ public final class TlsListener implements AutoCloseable {
             try {
                 LimitedSocket socket = server.accept();
                 if (admit(socket)) {
-                    DaemonThreads.start("carousel-cluster-serve", () -> serve(socket));
+                    ThreadPools.startWhenPossible("carousel-cluster-serve", () -> serve(socket));
                 } else {
                     logDrop(socket, "too many connections are not authenticated yet");
                     socket.close();

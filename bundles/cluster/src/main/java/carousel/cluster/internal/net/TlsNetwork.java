@@ -1,6 +1,6 @@
 package carousel.cluster.internal.net;
 
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.cluster.internal.protocol.MemberReplies;
 import carousel.cluster.internal.protocol.MemberReply;
 import carousel.cluster.internal.protocol.MemberRequest;
@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -33,7 +32,7 @@ public final class TlsNetwork implements Network, AutoCloseable {
 
     private final NodeIdentity identity;
     private final Function<MemberRequest, MemberReply> local;
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("carousel-cluster-call"));
+    private final ExecutorService threads = ThreadPools.cached("carousel-cluster-call");
 
     /** The connections that no request is using, by the peer's fingerprint. */
     private final Map<String, TlsConnection> idle = new ConcurrentHashMap<>();

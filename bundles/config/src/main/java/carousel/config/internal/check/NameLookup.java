@@ -1,17 +1,16 @@
 package carousel.config.internal.check;
 
 import carousel.api.os.HostNames;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -32,13 +31,8 @@ public final class NameLookup {
 
     private final Supplier<HostNames> resolver;
     private final long timeoutMillis;
-    private final Executor threads = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            DaemonThreads.named("carousel-names"));
+    private final Executor threads =
+            ThreadPools.upTo(Integer.MAX_VALUE, "carousel-names", Duration.ofSeconds(IDLE_SECONDS));
 
     /**
      * @param resolver supplies the resolver, which may change between lookups

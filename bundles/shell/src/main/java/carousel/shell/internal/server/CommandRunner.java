@@ -113,7 +113,7 @@ final class CommandRunner implements Runnable {
                     new PrintStream(out, false, StandardCharsets.UTF_8),
                     new PrintStream(err, false, StandardCharsets.UTF_8));
             new Interpreter(commands.get()).run(session, line, output);
-        } catch (Exception | LinkageError | StackOverflowError e) {
+        } catch (Exception | LinkageError | StackOverflowError | OutOfMemoryError e) {
             failure = e;
         }
         boolean wasInterrupted;

@@ -38,8 +38,9 @@ final class ShellClientHandler implements Runnable {
     @Override
     public void run() {
         Thread writing = DaemonThreads.start("carousel-shell-writer", writer);
-        Thread running = DaemonThreads.start("carousel-shell-runner", runner);
+        Thread running = DaemonThreads.create("carousel-shell-runner", runner);
         try {
+            running.start();
             writer.send(ShellFrame.HELLO, hello.get());
             while (true) {
                 handle(ShellFrame.read(channel));
