@@ -1,9 +1,9 @@
 package carousel.cluster.internal.command;
 
 import carousel.cluster.internal.ClusterComponent;
-import carousel.cluster.internal.ClusterStatus;
 import carousel.cluster.internal.ManagedNode;
 import carousel.cluster.internal.net.JoinToken;
+import carousel.cluster.internal.status.StatusCommand;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.Revision;
 import carousel.text.Json.JsonObject;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -26,13 +27,13 @@ import org.osgi.service.component.annotations.Reference;
         service = ClusterCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=cluster"})
 public final class ClusterCommand {
-    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
-
     private final ClusterComponent component;
+    private final StatusCommand status;
 
     @Activate
-    public ClusterCommand(@Reference ClusterComponent component) {
+    public ClusterCommand(BundleContext bundle, @Reference ClusterComponent component) {
         this.component = component;
+        status = new StatusCommand(bundle, component);
     }
 
     @Descriptor(ClusterSyntax.HELP)
@@ -50,7 +51,7 @@ public final class ClusterCommand {
                 case "init", "join", "restore" ->
                     throw new ClusterException("Run \"carousel cluster " + line.subcommand()
                             + "\" outside the node's shell, with all options after it.");
-                case "status" -> status(line.has("--wait"), line.isJson(), output);
+                case "status" -> status.run(line, output);
                 case "token" -> token(line, output);
                 case "adopt" -> adopt(line, context.caller().user(), output);
                 case "history" -> new HistoryCommands(context).history();
@@ -60,20 +61,6 @@ public final class ClusterCommand {
             }
         } catch (ClusterException e) {
             throw new CommandFailure(ClusterSyntax.printable(e.reason()));
-        }
-    }
-
-    private void status(boolean waits, boolean isJson, Consumer<String> output) throws ClusterException {
-        if (!component.isManaged() && !waits) {
-            output.accept(isJson ? new JsonObject().with("managed", false).text() : ClusterComponent.NOT_MANAGED);
-            return;
-        }
-        ManagedNode node = component.node();
-        ClusterStatus status = waits ? node.awaitSettled(WAIT_TIMEOUT) : node.status();
-        output.accept(isJson ? status.json() : status.text());
-        if (waits && !status.isSettled()) {
-            throw new ClusterException("Not all running nodes were current and in the ring within "
-                    + WAIT_TIMEOUT.toSeconds() + " s. They keep trying.");
         }
     }
 
@@ -130,7 +117,7 @@ public final class ClusterCommand {
             component.adopt(operands.get(0), JoinToken.parse(operands.get(1)), ClusterSyntax.port(line), user);
         }
         output.accept("This node is now managed. Root on any managed node can change its corosync.conf.");
-        status(true, false, output);
+        status.show(true, false, output);
         Revision revision = component.node().participant().committed();
         if (!revision.memberIds().containsAll(revision.nodeIds())) {
             output.accept(

@@ -21,8 +21,8 @@ final class ClusterSyntax {
                   Add this machine to a cluster. With the TOKEN "-", read it from standard input.
               cluster token [--revoke] [--replace] [--json]
                   Print a new join command.
-              cluster [status] [--wait] [--json]
-                  Show the configuration version of each node, and the votes.
+              cluster [status] [--wait] [--check] [--json]
+                  Show quorum, nodes, links and services, and the problems with their remedies.
               cluster remove NODE... [--dry-run] [--overwrite] [--yes] [--json]
                   Stop other nodes and remove them.
               cluster add-link NODE=ADDRESS... [--dry-run] [--overwrite] [--yes] [--json]
@@ -64,6 +64,8 @@ final class ClusterSyntax {
               --replace                 Take the place of the stopped node of this name, with its id and address.
               --revoke                  Invalidate all tokens of this node instead.
               --wait                    Wait up to 60 s until all running nodes are current, or fail.
+              --check                   Report like a Nagios plugin: exit with 0 (OK), 1 (warning),
+                                        2 (critical) or 3 (unknown).
               --dry-run                 Validate the change and show its effect, but do not make it.
               --overwrite               Replace files that were edited by hand, and keep backups. backup:
                                         replace a FILE that is not a backup.
