@@ -1,8 +1,7 @@
 package carousel.config.internal.grammar;
 
-import java.util.Collection;
+import carousel.text.value.Spelling;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -57,7 +56,7 @@ final class SpellingCheck {
                     : placementHint(key);
         }
         String path = section + "." + key;
-        String near = nearest(key, KnownKeys.keys(section));
+        String near = Spelling.nearest(key, KnownKeys.keys(section));
         if (near != null) {
             return path + (OWN_TOTEM_KEYS.contains(near) ? " is unknown" : unknownIn(section)) + "; did you mean "
                     + near.replace("ringX", "ring0") + "?";
@@ -109,7 +108,7 @@ final class SpellingCheck {
                 .filter(known -> known.equals(GrammarParser.join(parent, lastName(known))))
                 .map(SpellingCheck::lastName)
                 .toList();
-        String near = nearest(name, siblings);
+        String near = Spelling.nearest(name, siblings);
         if (near != null) {
             return "the section " + path + unknownIn(GrammarParser.join(parent, near)) + "; did you mean " + near + "?";
         }
@@ -133,46 +132,5 @@ final class SpellingCheck {
 
     private static String lastName(String path) {
         return path.substring(path.lastIndexOf('.') + 1);
-    }
-
-    /**
-     * Returns the known name that was probably meant, or null. Up to a third of its letters may differ, or a prefix
-     * such as {@code knet_} may be missing.
-     */
-    private static @Nullable String nearest(String name, Collection<String> known) {
-        String nearest = null;
-        int smallest = Integer.MAX_VALUE;
-        for (String candidate : known) {
-            int distance = distance(name.toLowerCase(Locale.ROOT), candidate);
-            if (distance < smallest && distance <= candidate.length() / 3) {
-                nearest = candidate;
-                smallest = distance;
-            }
-        }
-        List<String> longer = known.stream()
-                .filter(candidate -> candidate.endsWith("_" + name))
-                .toList();
-        return nearest == null && longer.size() == 1 ? longer.get(0) : nearest;
-    }
-
-    /** Returns the edit distance, counting insertions, deletions, substitutions and adjacent transpositions. */
-    static int distance(String one, String other) {
-        int[][] steps = new int[one.length() + 1][other.length() + 1];
-        for (int i = 0; i <= one.length(); i++) {
-            for (int j = 0; j <= other.length(); j++) {
-                if (i == 0 || j == 0) {
-                    steps[i][j] = i + j;
-                    continue;
-                }
-                int replaced = one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1;
-                int best = Math.min(steps[i - 1][j - 1] + replaced, 1 + Math.min(steps[i - 1][j], steps[i][j - 1]));
-                boolean isSwapped = i > 1
-                        && j > 1
-                        && one.charAt(i - 1) == other.charAt(j - 2)
-                        && one.charAt(i - 2) == other.charAt(j - 1);
-                steps[i][j] = isSwapped ? Math.min(best, steps[i - 2][j - 2] + 1) : best;
-            }
-        }
-        return steps[one.length()][other.length()];
     }
 }
