@@ -3,7 +3,7 @@ package carousel.administration.internal;
 import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.administration.internal.CatalogueEntry.Setting;
 import carousel.api.cpg.GroupMember;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.text.wire.Encoder;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -46,8 +45,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
     private final Configurations configurations;
     private final RemoteCommands commands;
     private final Catalogue catalogue = new Catalogue();
-    private final ExecutorService worker =
-            Executors.newSingleThreadExecutor(DaemonThreads.named("carousel-administration"));
+    private final ExecutorService worker = ThreadPools.single("carousel-administration");
 
     // These fields are confined to the worker thread.
     private @Nullable Trial trial;

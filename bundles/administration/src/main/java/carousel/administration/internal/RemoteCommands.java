@@ -2,6 +2,8 @@ package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
 import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
+import carousel.api.process.ThreadStartException;
 import carousel.text.log.Futures;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -61,19 +63,26 @@ final class RemoteCommands {
         CommandSession session = processor.createSession(InputStream.nullInputStream(), output, errors);
         running.put(line, exit);
         Thread thread =
-                DaemonThreads.start("carousel-on", () -> exit.complete(execute(session, request.line(), output)));
+                DaemonThreads.create("carousel-on", () -> exit.complete(execute(session, request.line(), output)));
+        try {
+            thread.start();
+        } catch (ThreadStartException e) {
+            exit.complete(new Exit(1, String.valueOf(e.getMessage())));
+        }
         Exit timedOut = new Exit(TIMED_OUT, "interrupted after " + request.timeoutSeconds() + " s");
         Futures.logFailure(
                 exit.completeOnTimeout(timedOut, request.timeoutSeconds(), TimeUnit.SECONDS)
-                        .thenAcceptAsync(end -> {
-                            running.remove(line);
-                            reply.accept(new PeerReply(
-                                    end.status,
-                                    ByteBuffer.wrap(output.bytes.toByteArray()),
-                                    errors.bytes.toString(StandardCharsets.UTF_8) + end.message));
-                            session.close(); // interrupts the Gogo shell threads that run the command
-                            thread.interrupt();
-                        }),
+                        .thenAcceptAsync(
+                                end -> {
+                                    running.remove(line);
+                                    reply.accept(new PeerReply(
+                                            end.status,
+                                            ByteBuffer.wrap(output.bytes.toByteArray()),
+                                            errors.bytes.toString(StandardCharsets.UTF_8) + end.message));
+                                    session.close(); // interrupts the Gogo shell threads that run the command
+                                    thread.interrupt();
+                                },
+                                ThreadPools.shared()),
                 LOG,
                 "Replying to a remote command");
     }
