@@ -1,5 +1,7 @@
 package carousel.shell.internal.view;
 
+import carousel.api.node.Node;
+import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.shell.internal.command.Responses;
@@ -33,6 +35,7 @@ public final class SamCommand {
               sam takeover APPLICATION  Start a singleton without the other node of a two_node cluster.
 
             Each action affects only this node, so stop and fail move a singleton to another node.
+            "cluster move", "cluster disable" and "cluster freeze" act on all nodes, and survive restarts.
             Use takeover only if you know that the other node is down.
 
             Options:
@@ -47,6 +50,9 @@ public final class SamCommand {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Sam sam;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Node node;
+
     @Descriptor(HELP)
     public String sam(String[] arguments) throws CommandFailure, InterruptedException {
         CommandLine line = CommandLine.parse(HELP, arguments);
@@ -60,7 +66,7 @@ public final class SamCommand {
         }
         List<ApplicationStatus> applications = Responses.await(service.applications(), Responses.NO_RESPONSE);
         if (line.subcommand().equals("list")) {
-            return line.isJson() ? SamText.json(applications).text() : SamText.of(applications);
+            return line.isJson() ? SamText.json(applications).text() : SamText.of(applications, nodeNames());
         }
         String name = line.operands().get(0);
         boolean isSingleton =
@@ -74,6 +80,16 @@ public final class SamCommand {
             case "takeover" -> confirm(service.takeOver(name), name + " may start without the other node");
             default -> confirm(service.markFailed(name), name + " is marked as failed" + scope);
         };
+    }
+
+    /** Returns the nodes' names, or none while the engine is being replaced. Supervision continues meanwhile. */
+    private NodeNames nodeNames() throws InterruptedException {
+        Node running = node;
+        return running == null
+                ? NodeNames.NONE
+                : Responses.optional(running.configuration(), 1)
+                        .map(NodeNames::of)
+                        .orElse(NodeNames.NONE);
     }
 
     /** Returns the application names for tab completion. */

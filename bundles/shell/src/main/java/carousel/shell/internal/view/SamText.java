@@ -1,5 +1,6 @@
 package carousel.shell.internal.view;
 
+import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.SingletonStatus;
 import carousel.text.Json.JsonObject;
@@ -11,7 +12,7 @@ import java.util.Locale;
 final class SamText {
     private SamText() {}
 
-    static String of(List<ApplicationStatus> applications) {
+    static String of(List<ApplicationStatus> applications, NodeNames names) {
         if (applications.isEmpty()) {
             return "There are no applications.";
         }
@@ -31,17 +32,17 @@ final class SamText {
                 text.append(separator)
                         .append("Singleton ")
                         .append(application.name())
-                        .append(placement(singleton));
+                        .append(placement(singleton, names));
                 separator = "\n";
             }
         }
         return text.toString();
     }
 
-    private static String placement(SingletonStatus singleton) {
+    private static String placement(SingletonStatus singleton, NodeNames names) {
         return singleton.ownerNodeId() == 0
                 ? " runs on no reachable node. " + singleton.waitReason()
-                : " runs on node " + Integer.toUnsignedString(singleton.ownerNodeId()) + " with fencing token "
+                : " runs on " + names.describe(singleton.ownerNodeId()) + " with fencing token "
                         + singleton.fencingToken() + ".";
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.node.NodeNames;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
@@ -14,6 +15,7 @@ import carousel.api.sam.SingletonStatus;
 import carousel.text.command.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -101,6 +103,14 @@ class SamCommandTest {
                 }""", run("--json"));
         assertTrue(run("-h").contains("sam restart APPLICATION"));
         assertEquals(List.of("clock", "shop"), command.complete("APPLICATION"));
+    }
+
+    @Test
+    void namesTheOwnerOfASingleton() {
+        ApplicationStatus web =
+                new ApplicationStatus("web", State.STANDBY, 0, 0, 0, 0, "", "", new SingletonStatus(2, 9, ""));
+        String text = SamText.of(List.of(web), new NodeNames(Map.of(2, "node3")));
+        assertTrue(text.endsWith("Singleton web runs on node3 (id 2) with fencing token 9."), text);
     }
 
     @Test
