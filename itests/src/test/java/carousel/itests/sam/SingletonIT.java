@@ -243,7 +243,7 @@ class SingletonIT {
         configure(2, SECTIONS);
         configure(3, SECTIONS.replace("nobody", "no-such-user"));
         ring.node(2).shell("carousel:reload");
-        awaitOutput(2, "carousel:sam", "Node 3 runs it without");
+        awaitOutput(2, "carousel:sam", "(id 3) runs it without");
 
         configure(3, SECTIONS);
         ring.node(2).shell("carousel:reload");

@@ -2,12 +2,15 @@ package carousel.itest.simulator;
 
 import carousel.api.cpg.Cpg;
 import carousel.api.loop.LoopTimer;
+import carousel.api.maintenance.MaintenanceState;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.Lease;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.FencingTokens;
 import carousel.service.sam.internal.singleton.InstanceLease;
 import carousel.service.sam.internal.singleton.LocalState;
+import carousel.service.sam.internal.singleton.MaintenanceModes;
+import carousel.service.sam.internal.singleton.MaintenanceReplica;
 import carousel.service.sam.internal.singleton.NodeLease;
 import carousel.service.sam.internal.singleton.Permit;
 import carousel.service.sam.internal.singleton.PlacementService;
@@ -55,14 +58,17 @@ final class SimulatedSupervisor implements PlacementService.Listener {
         this.singletons = singletons;
         nodeId = node.id();
         lease = new NodeLease(loop::nanoTime);
+        FencingTokens tokens = new FencingTokens(
+                new AtomicLong(), singletons.storedToken(nodeId), () -> EPOCH_MILLIS + singletons.nowMillis());
         placement = new PlacementService(
                 loop,
                 new PlacementSettings(nodeId, singletons.nodeIds),
                 node::quorumState,
                 lease,
-                new FencingTokens(
-                        new AtomicLong(), singletons.storedToken(nodeId), () -> EPOCH_MILLIS + singletons.nowMillis()),
+                tokens,
                 this::store,
+                new MaintenanceReplica(
+                        loop, tokens, MaintenanceModes.NONE, modes -> CompletableFuture.completedFuture(null)),
                 this);
         exit = loop.newTimer(this::exited);
         fault = loop.newTimer(this::injectFault);
@@ -164,6 +170,11 @@ final class SimulatedSupervisor implements PlacementService.Listener {
     @Override
     public void revoked(String name, long timeoutMillis) {
         // The instance ignores the warning signal.
+    }
+
+    @Override
+    public void maintenanceChanged(MaintenanceState state) {
+        // The scenarios change no modes. MaintenanceTest in services/sam simulates them.
     }
 
     @Override

@@ -10,6 +10,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.maintenance.Maintenance;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
@@ -79,6 +80,8 @@ public final class SamComponent implements Sam, ProblemSource {
     private final Path directory;
     private final SupervisorLoop loop;
     private final ServiceRegistration<StatisticsSource> statistics;
+    private final MaintenanceService maintenance;
+    private final ServiceRegistration<Maintenance> maintenanceRegistration;
 
     /** Null until it is first needed. Only the event loop writes this field. */
     private volatile @Nullable Supervision supervision;
@@ -106,12 +109,15 @@ public final class SamComponent implements Sam, ProblemSource {
         boolean isLazy = !"false"
                 .equalsIgnoreCase(Objects.toString(bundle.getProperty(LAZY), "").strip());
         loop = new SupervisorLoop();
+        maintenance = new MaintenanceService(directory, loop, () -> cpg, this::supervision);
+        loop.execute(maintenance::start);
         loop.execute(() -> {
             if (!isLazy || HandoverStore.hasApplications(framework.getBundleContext()) || hasRunApplications()) {
                 startOrLog();
             }
         });
         statistics = bundle.registerService(StatisticsSource.class, new SamStatistics(this::applications), null);
+        maintenanceRegistration = bundle.registerService(Maintenance.class, maintenance, null);
     }
 
     /**
@@ -146,6 +152,7 @@ public final class SamComponent implements Sam, ProblemSource {
                         CorosyncStatus.LIBRARY, "Process supervision cannot start in " + directory + ": " + e + ".");
             }
             supervision = present;
+            maintenance.attach(present.singletons());
             present.supervisor().resume(HandoverStore.take(framework.getBundleContext()));
             readConfiguration(); // a singleton that is added through the API needs the nodelist
         }
@@ -204,6 +211,7 @@ public final class SamComponent implements Sam, ProblemSource {
     @Deactivate
     void deactivate() throws InterruptedException {
         statistics.unregister();
+        maintenanceRegistration.unregister();
         handOverSingletons();
         onLoop(() -> {
             isClosing = true;

@@ -4,32 +4,43 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.maintenance.MaintenanceState;
+import carousel.api.node.NodeNames;
 import carousel.api.sam.SingletonStatus;
 import carousel.service.sam.internal.application.SupervisedApplication;
+import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.FencingTokens;
 import carousel.service.sam.internal.singleton.LocalState;
+import carousel.service.sam.internal.singleton.MaintenanceFile;
+import carousel.service.sam.internal.singleton.MaintenanceModes;
+import carousel.service.sam.internal.singleton.MaintenanceReplica;
 import carousel.service.sam.internal.singleton.Permit;
 import carousel.service.sam.internal.singleton.PlacementService;
 import carousel.service.sam.internal.singleton.PlacementSettings;
 import carousel.service.sam.internal.singleton.TokenFile;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects the supervisor to the placement, which has its own thread. That thread starts with the first singleton. Use
- * only on the supervisor's event loop, unless a method states otherwise.
+ * Connects the supervisor to the placement, which has its own thread. That thread starts with the first singleton, or
+ * with {@link #join}. Use only on the supervisor's event loop, unless a method states otherwise.
  */
 final class Singletons {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
@@ -46,21 +57,30 @@ final class Singletons {
     private final Supervisor supervisor;
     private final SupervisorServices services;
     private final TokenFile tokenFile;
+    private final MaintenanceFile maintenanceFile;
+    private final FrozenSettings frozenSettings;
     private final LoopTimer vacancyLog;
+    private final List<CompletableFuture<PlacementService>> awaitingStart = new ArrayList<>();
     private final Set<Long> grantedTokens = new HashSet<>();
     private final Map<String, SingletonStatus> logged = new HashMap<>();
     private Map<String, SingletonStatus> statuses = Map.of();
     private @Nullable PlacementSettings settings;
+    private MaintenanceState maintenance = MaintenanceState.NONE;
+    private String startFailure = "";
+    private boolean isJoinRequested;
     private boolean isRequested;
     private boolean isPublishing;
     private volatile @Nullable Running running;
     private volatile boolean isLeaving;
+    private volatile Consumer<MaintenanceState> maintenanceListener = state -> {};
 
     Singletons(EventLoop loop, Supervisor supervisor, SupervisorServices services, TokenFile tokenFile) {
         this.loop = loop;
         this.supervisor = supervisor;
         this.services = services;
         this.tokenFile = tokenFile;
+        maintenanceFile = new MaintenanceFile(tokenFile.directory());
+        frozenSettings = new FrozenSettings(supervisor);
         vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
     }
 
@@ -78,6 +98,28 @@ final class Singletons {
         applicationsChanged();
     }
 
+    /** Passes the applications of corosync.conf to the supervisor, without the changes of frozen singletons. */
+    void configureApplications(SamConfiguration configuration) {
+        frozenSettings.configure(configuration);
+    }
+
+    /** Takes part in the placement even without a singleton, in order to keep a copy of the maintenance modes. */
+    void join() {
+        isJoinRequested = true;
+        applicationsChanged();
+    }
+
+    void onMaintenanceChange(Consumer<MaintenanceState> listener) {
+        maintenanceListener = listener;
+    }
+
+    CompletableFuture<SortedMap<String, SingletonStatus>> change(MaintenanceRequest request) {
+        CompletableFuture<PlacementService> started = new CompletableFuture<>();
+        awaitingStart.add(started);
+        join();
+        return started.thenCompose(service -> service.change(request));
+    }
+
     /** Notifies the placement after the current task, so that it does not take the middle of a restart for a stop. */
     void applicationsChanged() {
         if (!isPublishing) {
@@ -88,7 +130,10 @@ final class Singletons {
 
     private void publish() {
         isPublishing = false;
-        if (running == null && settings != null && !isLeaving && (isRequested || supervisor.hasSingletons())) {
+        if (running == null
+                && settings != null
+                && !isLeaving
+                && (isRequested || isJoinRequested || supervisor.hasSingletons())) {
             start(settings);
         }
         Running present = running;
@@ -97,6 +142,13 @@ final class Singletons {
             supervisor.applications().forEach(application -> returned.remove(application.fencingToken()));
             grantedTokens.removeAll(returned);
             present.service().localChanged(localStates(), returned);
+            awaitingStart.forEach(started -> started.complete(present.service()));
+            awaitingStart.clear();
+        } else if (isLeaving || !startFailure.isEmpty()) {
+            CorosyncException failure = new CorosyncException(
+                    CorosyncStatus.LIBRARY, isLeaving ? "The supervisor is stopping." : startFailure);
+            awaitingStart.forEach(started -> started.completeExceptionally(failure));
+            awaitingStart.clear();
         }
     }
 
@@ -115,15 +167,30 @@ final class Singletons {
         try {
             FencingTokens tokens =
                     new FencingTokens(services.highestToken().get(), tokenFile.read(), System::currentTimeMillis);
+            MaintenanceModes stored = maintenanceFile.read();
             SupervisorLoop own = new SupervisorLoop("carousel-sam-placement");
             PlacementService service = new PlacementService(
-                    own, initial, services.quorum(), services.lease(), tokens, tokenFile, new Decisions());
+                    own,
+                    initial,
+                    services.quorum(),
+                    services.lease(),
+                    tokens,
+                    tokenFile,
+                    new MaintenanceReplica(own, tokens, stored, maintenanceFile),
+                    new Decisions());
             // The very first report must list the instances that are still running without "singleton".
             service.localChanged(localStates(), Set.of());
             running = new Running(own, service);
             servicesChanged();
         } catch (IOException e) {
-            LOG.error("This node cannot run singletons: {}. Restart the bundle carousel.service.sam.", e.toString());
+            String failure = "This node cannot run singletons: " + e + ". Restart the bundle carousel.service.sam.";
+            if (!failure.equals(startFailure)) {
+                LOG.error("{}", failure);
+            }
+            startFailure = failure;
+            Map<String, SingletonStatus> unplaced = new HashMap<>();
+            localStates().keySet().forEach(name -> unplaced.put(name, new SingletonStatus(0, 0, failure)));
+            supervisor.placementChanged(unplaced);
         }
     }
 
@@ -189,15 +256,21 @@ final class Singletons {
         if (status.equals(logged.put(name, status)) || isLeaving) {
             return;
         }
-        if (status.ownerNodeId() == 0) {
+        if (status.ownerNodeId() == 0 && maintenance.disabled().contains(name)) {
+            LOG.info("Singleton {} is stopped. {}", name, status.waitReason());
+        } else if (status.ownerNodeId() == 0) {
             LOG.warn("Singleton {} runs on no reachable node. {}", name, status.waitReason());
         } else {
             LOG.info(
-                    "Node {} runs singleton {} with fencing token {}.",
-                    Integer.toUnsignedString(status.ownerNodeId()),
+                    "{} runs singleton {} with fencing token {}.",
+                    names().describe(status.ownerNodeId()),
                     name,
                     status.fencingToken());
         }
+    }
+
+    private NodeNames names() {
+        return settings == null ? NodeNames.NONE : settings.names();
     }
 
     /** Moves the placement's calls to the supervisor's event loop. */
@@ -214,6 +287,18 @@ final class Singletons {
         @Override
         public void revoked(String name, long timeoutMillis) {
             loop.tryExecute(() -> supervisor.named(name).ifPresent(application -> application.revoked(timeoutMillis)));
+        }
+
+        @Override
+        public void maintenanceChanged(MaintenanceState now) {
+            maintenanceListener.accept(now); // not through the supervisor, which may be waiting for a disk
+            loop.tryExecute(() -> {
+                if (!now.equals(maintenance)) {
+                    maintenance = now;
+                    LOG.info("Maintenance: {}.", MaintenanceService.describe(now, names()));
+                    frozenSettings.setFrozen(now.frozen());
+                }
+            });
         }
 
         @Override

@@ -59,7 +59,7 @@ final class Supervision {
 
     void configure(ClusterConfiguration configuration) {
         supervisor.nodesChanged(NodeNames.of(configuration));
-        supervisor.configure(ConfigurationSection.read(configuration, host::javaCommand));
+        singletons.configureApplications(ConfigurationSection.read(configuration, host::javaCommand));
         singletons.configure(
                 PlacementSettings.of(configuration), ConfigurationSection.requestsSingleton(configuration));
     }

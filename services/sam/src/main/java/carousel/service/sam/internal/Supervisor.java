@@ -279,6 +279,11 @@ final class Supervisor implements ChildAcceptor {
     }
 
     CompletableFuture<Void> restart(String name) {
+        if (named(name).filter(SupervisedApplication::isFrozen).isPresent()) {
+            throw new CorosyncException(
+                    CorosyncStatus.INVALID_PARAM,
+                    "The singleton " + name + " is frozen. Run \"carousel cluster unfreeze " + name + "\" first.");
+        }
         if (startDeferred(name)) {
             return successors.containsKey(name) ? find(name).stop() : CompletableFuture.completedFuture(null);
         }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.InternalGroup;
+import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
@@ -114,7 +115,14 @@ final class RealSupervision {
         Stream.of(lines).map(line -> line.split(": ", 2)).forEach(pair -> keys.put(pair[0], pair[1]));
         Application application =
                 ApplicationKeys.parse(keys, new LocalHost(directory.resolve("sam"), directory)::javaCommand);
-        submit(supervisor -> supervisor.configure(new SamConfiguration(List.of(application), new TreeMap<>())))
+        SamConfiguration configuration = new SamConfiguration(List.of(application), new TreeMap<>());
+        submit(supervisor -> supervision.singletons().configureApplications(configuration))
+                .join();
+    }
+
+    /** Changes a maintenance mode of the application. */
+    void request(MaintenanceRequest.Action action) {
+        loop.call(() -> supervision.singletons().change(new MaintenanceRequest(action, "app", 1, false)))
                 .join();
     }
 

@@ -7,10 +7,14 @@ import carousel.itest.doubles.ManualLoop;
 import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -24,12 +28,15 @@ public final class PlacementTarget {
 
     private final ManualLoop loop = new ManualLoop();
     private final LoopbackGroup cpg = new LoopbackGroup();
+    private final FencingTokens tokens = new FencingTokens(new AtomicLong(), 0, () -> 0);
     private final Placement placement = new Placement(
             SETTINGS,
             loop,
             this::quorum,
             () -> Lease.NOT_REQUIRED,
-            new FencingTokens(new AtomicLong(), 0, () -> 0),
+            tokens,
+            new MaintenanceReplica(
+                    loop, tokens, MaintenanceModes.NONE, modes -> CompletableFuture.completedFuture(null)),
             new Checks());
     private final PlacementGroup group = new PlacementGroup(loop, placement);
     private long ringSequence;
@@ -90,6 +97,7 @@ public final class PlacementTarget {
             Violation.require(isQuorate, "an instance starts without quorum");
             Violation.require(!isRunning, "a second instance starts");
             Violation.require(token > lastToken, "the token " + token + " follows " + lastToken);
+            Violation.require(!placement.view().modes().forbidsStart(name), "a disabled or frozen singleton starts");
             isRunning = true;
             lastToken = token;
         }
@@ -107,16 +115,26 @@ public final class PlacementTarget {
         @Override
         public void updated() {
             Violation.require(placement.statuses().keySet().stream().allMatch(NAME::equals), "a peer adds a singleton");
+            placement.view().modes().state(); // must not throw
         }
     }
 
-    /** Returns well-formed inputs, in which the peer acknowledges the first claim and then runs a newer instance. */
+    /** Returns well-formed inputs, in which the peer acknowledges the first claim and then runs a newer instance or sets modes. */
     public static List<byte[]> seeds() {
         long first = (1L << 32) + 1;
         PlacementReport.Entry newer = new PlacementReport.Entry(Availability.BUSY, first + 1, true, first + 1, true, 0);
-        return List.of(GroupInput.of(
-                new PlacementReport(0, false, Map.of(), Set.of()).encode(),
-                new PlacementReport(first, false, Map.of(), Set.of(new PlacementReport.Claim(1, first))).encode(),
-                new PlacementReport(first + 1, false, Map.of(NAME, newer), Set.of()).encode()));
+        Setting on = new Setting(1, 1);
+        MaintenanceModes modes = MaintenanceModes.of(Mode.standby(1), on)
+                .merge(MaintenanceModes.of(new Mode(Kind.FROZEN, NAME), on))
+                .merge(MaintenanceModes.of(new Mode(Kind.PREFERRED, NAME), on));
+        return List.of(
+                GroupInput.of(new PlacementReport(
+                                first, false, Map.of(), Set.of(), new PlacementReport.Modes(modes, true, true, false))
+                        .encode()),
+                GroupInput.of(
+                        new PlacementReport(0, false, Map.of(), Set.of()).encode(),
+                        new PlacementReport(first, false, Map.of(), Set.of(new PlacementReport.Claim(1, first)))
+                                .encode(),
+                        new PlacementReport(first + 1, false, Map.of(NAME, newer), Set.of()).encode()));
     }
 }

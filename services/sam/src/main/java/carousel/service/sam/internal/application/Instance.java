@@ -42,6 +42,9 @@ public final class Instance {
 
         void instanceReady();
 
+        /** Returns whether an administrator works on the instance, so that failed health checks must not stop it. */
+        boolean isFrozen();
+
         /** Called when the instance requests to be killed without a restart. */
         void failureRequested();
 
@@ -326,6 +329,10 @@ public final class Instance {
     private void deadlineExpired() {
         if (isStopping) {
             kill();
+        } else if (owner.isFrozen()) {
+            owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine
+            deadline.start(TimeUnit.MILLISECONDS.toNanos(
+                    wasReady ? settings.intervalMillis() : settings.startTimeoutMillis()));
         } else if (isProbing && context.probes().isWaitingForThread()) {
             checkNotRun("the node cannot start a thread");
         } else {

@@ -211,6 +211,11 @@ public final class SupervisedApplication implements Instance.Owner {
         return permit == null ? 0 : permit.token();
     }
 
+    @Override
+    public boolean isFrozen() {
+        return permit != null && permit.isFrozen();
+    }
+
     public boolean isStandby() {
         return statusPublisher.state() == State.STANDBY;
     }
@@ -400,6 +405,10 @@ public final class SupervisedApplication implements Instance.Owner {
         ended.detach();
         if (stateAfter == null && permit != null && guards.hasLostLease(permit)) {
             LOG.warn("Singleton {} was stopped, because this node's lease ended.", settings.name());
+            stateAfter = State.STANDBY;
+        }
+        if (stateAfter == null && isFrozen()) {
+            LOG.warn("Singleton {} {}. It is frozen, so it is not restarted.", settings.name(), ended.failure());
             stateAfter = State.STANDBY;
         }
         closePermit();

@@ -19,6 +19,9 @@ public final class FencingTokens {
     /** The highest token that all releases accept in a {@link PlacementReport}. */
     static final long MAX_TOKEN = 1L << 62;
 
+    static final String EXHAUSTED = "The fencing tokens have reached their limit of " + MAX_TOKEN
+            + ". Stop all nodes, delete sam/.fencing-token and sam/.maintenance in their state directories, and reset the highest token of each shared resource.";
+
     private static final long FIRST_LARGE_TOKEN = 1L << 61;
     private static final int RING_SHIFT = 32;
     private static final int LARGE_RING_SHIFT = 24;

@@ -11,6 +11,7 @@ public final class Permit {
     private final InstanceLease lease;
     private @Nullable Runnable kill;
     private boolean isExpired;
+    private volatile boolean isFrozen;
 
     Permit(long token, InstanceLease lease) {
         this.token = token;
@@ -25,6 +26,15 @@ public final class Permit {
     /** Returns the instance's lease. It has its own lock, because killing the instance can block. */
     public InstanceLease lease() {
         return lease;
+    }
+
+    /** Returns whether an administrator has frozen the singleton, so that its failures must be left alone. */
+    public boolean isFrozen() {
+        return isFrozen;
+    }
+
+    void setFrozen(boolean next) {
+        isFrozen = next;
     }
 
     /** Returns whether the instance must not start any more. */

@@ -1,13 +1,17 @@
 package carousel.service.sam.internal.singleton;
 
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
 import carousel.service.sam.internal.singleton.PlacementReport.Claim;
 import carousel.service.sam.internal.singleton.PlacementReport.Entry;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The order of messages alone would not be enough, because each side of a new partition may deliver its own claim.
+ *
+ * <p>The maintenance modes only choose among candidates, prevent starts and request stops. None is an exception to the
+ * rules, so a frozen singleton is stopped too when its node loses quorum.
  */
 final class Placement {
     /** The effects of the placement. An implementation must not call back before it returns. */
@@ -56,28 +63,12 @@ final class Placement {
         void updated();
     }
 
-    /** The order in which candidates get an application. The node that gave up longest ago tries next. */
-    private static final Comparator<Map.Entry<Integer, Entry>> PREFERENCE = Comparator.comparing(
-                    (Map.Entry<Integer, Entry> node) -> !node.getValue().isIncumbent())
-            .thenComparingLong(node -> node.getValue().crashLoopToken())
-            .thenComparing(Map.Entry::getKey, Integer::compareUnsigned);
-
-    /** One application on this node. {@link Entry} describes the tokens. */
-    private static final class Slot {
-        LocalState local = LocalState.ABSENT;
-        long claimToken;
-        boolean isStarted;
-        long newestToken;
-        boolean isIncumbent;
-        long crashLoopToken;
-        long stopTimeoutMillis = Long.MAX_VALUE;
-
-        /** Whether the other node of a two-node cluster cannot start an instance alone. At most one node has this. */
-        boolean mayStartAlone;
-    }
+    /** The timeout of a planned stop, which the application's own {@code stop_timeout} shortens. */
+    static final long PLANNED_STOP_MILLIS = Integer.MAX_VALUE;
 
     private final Actions actions;
     private final FencingTokens tokens;
+    private final MaintenanceReplica maintenance;
     private final Supplier<QuorumState> currentQuorum;
     private final Supplier<Lease> currentLease;
     private final TakeoverDelay takeoverDelay;
@@ -99,12 +90,15 @@ final class Placement {
             Supplier<QuorumState> currentQuorum,
             Supplier<Lease> currentLease,
             FencingTokens tokens,
+            MaintenanceReplica maintenance,
             Actions actions) {
         this.settings = settings;
         this.currentQuorum = currentQuorum;
         this.currentLease = currentLease;
         this.tokens = tokens;
+        this.maintenance = maintenance;
         this.actions = actions;
+        maintenance.onChange(this::update);
         takeoverDelay = new TakeoverDelay(loop, this::update);
     }
 
@@ -113,6 +107,9 @@ final class Placement {
     void configure(PlacementSettings next) {
         if (!next.equals(settings)) {
             readQuorum();
+            settings.nodeIds().stream()
+                    .filter(nodeId -> !next.nodeIds().contains(nodeId))
+                    .forEach(maintenance::forgetNode);
             settings = next;
             viewChanged();
             update();
@@ -148,6 +145,9 @@ final class Placement {
         boolean isChanged = !nextQuorum.equals(quorum)
                 || !nextLease.times().equals(lease.times())
                 || InstanceLease.hasGap(lease, nextLease);
+        if (InstanceLease.hasGap(lease, nextLease)) {
+            maintenance.mayHaveMissedChanges();
+        }
         quorum = nextQuorum;
         lease = nextLease;
         if (isChanged) {
@@ -159,6 +159,9 @@ final class Placement {
 
     private void viewChanged() {
         takeoverDelay.update(settings.nodeIds(), quorum, lease, members);
+        if (!isConnected()) {
+            maintenance.mayHaveMissedChanges();
+        }
         for (Slot slot : slots.values()) {
             if (!slot.isStarted) {
                 slot.claimToken = 0; // its acknowledgements are out of date
@@ -193,6 +196,9 @@ final class Placement {
         if (members.contains(nodeId)) {
             reports.put(nodeId, report);
             tokens.observe(report.highestToken());
+            if (report.maintenance() != null) {
+                maintenance.merge(report.maintenance().modes());
+            }
             update();
         }
     }
@@ -241,17 +247,35 @@ final class Placement {
         return true;
     }
 
+    /** Changes a maintenance mode, and reports it to the other members. */
+    Setting setMode(Mode mode, int value) {
+        if (tokens.isExhausted()) {
+            throw new CorosyncException(CorosyncStatus.TOO_BIG, FencingTokens.EXHAUSTED);
+        }
+        Setting setting = maintenance.set(mode, value);
+        update();
+        return setting;
+    }
+
     // ---- decisions
 
     private void update() {
         readQuorum();
+        if (isConnected()) {
+            maintenance.catchUp(view());
+        }
         Map<String, Entry> entries = new TreeMap<>();
         slots.forEach((name, slot) -> {
             learn(name, slot);
             decide(name, slot);
             entries.put(name, entry(slot));
         });
-        PlacementReport report = new PlacementReport(tokens.highest(), isLeaving, entries, acknowledgements());
+        PlacementReport report = new PlacementReport(
+                tokens.highest(),
+                isLeaving,
+                entries,
+                acknowledgements(),
+                maintenance.report(takeoverDelay.awaitedNode().isPresent()));
         if (!members.isEmpty() && !report.equals(sent)) {
             sent = report;
             actions.send(report);
@@ -289,6 +313,11 @@ final class Placement {
                                 : "this node has lost quorum");
             } else if (slot.newestToken > slot.claimToken) {
                 stop(name, slot, 0, "another node has started a newer instance");
+            } else if (view().isReadyForMoves() || maintenance.modes().isOn(Kind.DISABLED, name)) {
+                String reason = view().reasonToStop(name, settings.nodeId(), slot.claimToken);
+                if (!reason.isEmpty()) {
+                    stop(name, slot, PLANNED_STOP_MILLIS, reason);
+                }
             }
         } else if (!obstacle(name, slot).isEmpty() || !isChosen(name, slot)) {
             slot.claimToken = 0;
@@ -312,6 +341,11 @@ final class Placement {
 
     /** Returns why no node may start the application now, or an empty string. */
     private String obstacle(String name, Slot slot) {
+        String reason = lastingObstacle(name, slot);
+        return reason.isEmpty() ? passingObstacle() : reason;
+    }
+
+    private String lastingObstacle(String name, Slot slot) {
         if (!quorum.provided()) {
             return "No quorum provider is configured. Set quorum.provider to corosync_votequorum.";
         }
@@ -321,29 +355,33 @@ final class Placement {
         if (members.isEmpty()) {
             return "This node waits for the bundle carousel.service.cpg.";
         }
+        if (maintenance.modes().forbidsStart(name)) {
+            return view().reasonNotToStart(name);
+        }
         if (needsConfirmation(slot)) {
             return "With two_node, the unreachable node may still run it. If that node is down, run \"carousel sam takeover "
                     + name + "\".";
         }
-        for (int member : members) {
-            if (!reports.containsKey(member)) {
-                return "Node " + Integer.toUnsignedString(member) + " has not reported its applications.";
-            }
-        }
         for (Map.Entry<Integer, Entry> other : others(name).entrySet()) {
             if (other.getValue().mayBeRunning()) {
-                return "Node " + Integer.toUnsignedString(other.getKey())
+                return view().describe(other.getKey())
                         + (other.getValue().isStarted() ? " runs it." : " runs it without \"singleton: yes\".");
             }
         }
-        if (tokens.isExhausted()) {
-            return "The fencing tokens have reached their limit of " + FencingTokens.MAX_TOKEN
-                    + ". Stop all nodes, delete sam/.fencing-token in their state directories, and reset the highest token of each shared resource.";
+        return tokens.isExhausted() ? FencingTokens.EXHAUSTED : "";
+    }
+
+    /** Returns an obstacle that ends without an administrator, or an empty string. */
+    private String passingObstacle() {
+        for (int member : members) {
+            if (!reports.containsKey(member)) {
+                return view().describe(member) + " has not reported its applications.";
+            }
         }
         return takeoverDelay
                 .awaitedNode()
-                .map(nodeId -> "Node " + Integer.toUnsignedString(nodeId) + " is absent, and may still run it.")
-                .orElse("");
+                .map(nodeId -> view().describe(nodeId) + " is absent, and may still run it.")
+                .orElse(maintenance.isCurrent() ? "" : "This node waits for the other nodes' maintenance modes.");
     }
 
     private boolean isConnected() {
@@ -365,10 +403,7 @@ final class Placement {
     }
 
     private Optional<Integer> bestCandidate(String name, Slot slot) {
-        return all(name, slot).entrySet().stream()
-                .filter(node -> node.getValue().isCandidate())
-                .min(PREFERENCE)
-                .map(Map.Entry::getKey);
+        return view().bestCandidate(name, all(name, slot));
     }
 
     private boolean isAcknowledged(String name, Slot slot) {
@@ -381,9 +416,14 @@ final class Placement {
     private Set<Claim> acknowledgements() {
         Set<Claim> claims = new HashSet<>();
         if (takeoverDelay.awaitedNode().isEmpty()) {
-            reports.forEach((nodeId, report) -> report.entries().values().stream()
-                    .filter(entry -> entry.claimToken() != 0 && !entry.isStarted())
-                    .forEach(entry -> claims.add(new Claim(nodeId, entry.claimToken()))));
+            // Only the missing acknowledgement keeps a node of release 0.3.0 from starting a disabled singleton.
+            reports.forEach((nodeId, report) -> report.entries().forEach((name, entry) -> {
+                if (entry.claimToken() != 0
+                        && !entry.isStarted()
+                        && !maintenance.modes().forbidsStart(name)) {
+                    claims.add(new Claim(nodeId, entry.claimToken()));
+                }
+            }));
         }
         if (claims.removeIf(claim -> !tokens.isDurable(claim.token())) && !isStoring) {
             isStoring = true;
@@ -394,7 +434,8 @@ final class Placement {
 
     private Entry entry(Slot slot) {
         Availability availability = slot.local.availability();
-        if (availability != Availability.UNCOORDINATED && (isLeaving || !isConnected())) {
+        if (availability != Availability.UNCOORDINATED
+                && (isLeaving || !isConnected() || maintenance.modes().isStandby(settings.nodeId()))) {
             availability = Availability.UNAVAILABLE;
         }
         return new Entry(
@@ -403,13 +444,8 @@ final class Placement {
 
     /** Returns the other members' entries for an application, by node id. */
     private Map<Integer, Entry> others(String name) {
-        Map<Integer, Entry> entries = new TreeMap<>();
-        reports.forEach((nodeId, report) -> {
-            Entry entry = report.entries().get(name);
-            if (entry != null && nodeId != settings.nodeId()) {
-                entries.put(nodeId, entry);
-            }
-        });
+        Map<Integer, Entry> entries = view().entries(name);
+        entries.remove(settings.nodeId());
         return entries;
     }
 
@@ -420,6 +456,10 @@ final class Placement {
     }
 
     // ---- queries
+
+    PlacementView view() {
+        return new PlacementView(settings, quorum, members, reports, maintenance.modes());
+    }
 
     /** Returns whether staying in the group after {@link #leave} would no longer speed up a takeover. */
     boolean isHandedOver() {
@@ -436,23 +476,34 @@ final class Placement {
         Map<String, SingletonStatus> statuses = new TreeMap<>();
         slots.forEach((name, slot) -> {
             if (slot.local.availability() != Availability.UNCOORDINATED) {
-                statuses.put(name, status(name, slot));
+                statuses.put(name, status(name, slot, all(name, slot)));
             }
         });
         return statuses;
     }
 
-    private SingletonStatus status(String name, Slot slot) {
-        for (Map.Entry<Integer, Entry> node : all(name, slot).entrySet()) {
+    /** Returns the status of a singleton according to the delivered reports. This node need not have it. */
+    SingletonStatus reportedStatus(String name) {
+        return status(name, slots.getOrDefault(name, new Slot()), view().entries(name));
+    }
+
+    /** Returns whether a singleton without an owner is going to start, according to the delivered reports. */
+    boolean isStartExpected(String name) {
+        return lastingObstacle(name, slots.getOrDefault(name, new Slot())).isEmpty()
+                && view().bestCandidate(name, view().entries(name)).isPresent();
+    }
+
+    private SingletonStatus status(String name, Slot slot, Map<Integer, Entry> entries) {
+        for (Map.Entry<Integer, Entry> node : entries.entrySet()) {
             if (node.getValue().isStarted()) {
                 return new SingletonStatus(node.getKey(), node.getValue().claimToken(), "");
             }
         }
         String reason = obstacle(name, slot);
         if (reason.isEmpty()) {
-            reason = bestCandidate(name, slot)
-                    .map(nodeId -> "Node " + Integer.toUnsignedString(nodeId) + " starts it next.")
-                    .orElse("It is stopped or has failed on all reachable nodes.");
+            reason = view().bestCandidate(name, entries)
+                    .map(nodeId -> view().describe(nodeId) + " starts it next.")
+                    .orElseGet(() -> view().reasonForNoCandidate(entries.keySet()));
         }
         return new SingletonStatus(0, 0, reason);
     }

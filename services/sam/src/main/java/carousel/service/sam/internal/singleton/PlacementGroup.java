@@ -73,7 +73,7 @@ final class PlacementGroup {
         placement.groupChanged(Set.of(), Set.of());
     }
 
-    private static boolean isService(GroupMember member) {
+    static boolean isService(GroupMember member) {
         return member.processId() >= MIN_SERVICE_PROCESS_ID;
     }
 
@@ -94,8 +94,8 @@ final class PlacementGroup {
             } catch (IOException e) {
                 if (warnedNodes.add(sender.nodeId())) {
                     LOG.error(
-                            "No singleton can start, because the report of node {} is unreadable ({}). Run the same release on all nodes.",
-                            Integer.toUnsignedString(sender.nodeId()),
+                            "No singleton can start, because the report of {} is unreadable ({}). Run the same release on all nodes.",
+                            placement.view().describe(sender.nodeId()),
                             e.toString());
                 }
                 placement.unreadable(sender.nodeId());

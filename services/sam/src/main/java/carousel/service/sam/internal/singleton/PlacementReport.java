@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The only message of the placement: the whole state of one node. Each report replaces the sender's previous one.
@@ -17,9 +18,29 @@ import java.util.Set;
  * @param isLeaving whether the sender is stopping cleanly, and will start no further instance
  * @param entries the sender's applications, by name
  * @param acknowledged the pending claims that the sender has seen
+ * @param maintenance the sender's maintenance modes; null in a report of release 0.3.0, which also ignores them
  */
-record PlacementReport(long highestToken, boolean isLeaving, Map<String, Entry> entries, Set<Claim> acknowledged) {
+record PlacementReport(
+        long highestToken,
+        boolean isLeaving,
+        Map<String, Entry> entries,
+        Set<Claim> acknowledged,
+        @Nullable Modes maintenance) {
     private static final int VERSION = 1;
+
+    /** Creates a report of release 0.3.0. */
+    PlacementReport(long highestToken, boolean isLeaving, Map<String, Entry> entries, Set<Claim> acknowledged) {
+        this(highestToken, isLeaving, entries, acknowledged, null);
+    }
+
+    /**
+     * The sender's copy of the maintenance modes.
+     *
+     * @param isStored whether this copy is on the sender's disk
+     * @param isCurrent whether it contains all completed changes (see {@link MaintenanceReplica})
+     * @param isDelaying whether the sender acknowledges no claim, because its takeover delay is running
+     */
+    record Modes(MaintenanceModes modes, boolean isStored, boolean isCurrent, boolean isDelaying) {}
 
     /**
      * One application on one node. Each token is 0 if there is none.
@@ -66,6 +87,12 @@ record PlacementReport(long highestToken, boolean isLeaving, Map<String, Entry> 
                 .putLong(entry.crashLoopToken()));
         out.putShort(acknowledged.size());
         acknowledged.forEach(claim -> out.putInt(claim.nodeId()).putLong(claim.token()));
+        if (maintenance != null) {
+            maintenance.modes().write(out);
+            out.putBoolean(maintenance.isStored())
+                    .putBoolean(maintenance.isCurrent())
+                    .putBoolean(maintenance.isDelaying());
+        }
         return out.toBuffer();
     }
 
@@ -101,7 +128,10 @@ record PlacementReport(long highestToken, boolean isLeaving, Map<String, Entry> 
         for (int left = in.getUnsignedShort(); left > 0; left--) {
             acknowledged.add(new Claim(in.getInt(), token(in, highestToken)));
         }
-        return new PlacementReport(highestToken, isLeaving, entries, acknowledged);
+        Modes maintenance = in.hasRemaining()
+                ? new Modes(MaintenanceModes.read(in, highestToken), in.getBoolean(), in.getBoolean(), in.getBoolean())
+                : null;
+        return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance);
     }
 
     private static Availability availability(Decoder in) throws IOException {

@@ -1,16 +1,21 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.cpg.Cpg;
+import carousel.api.cpg.InternalGroup;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.maintenance.MaintenanceState;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.Lease;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.text.log.Futures;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -37,6 +42,8 @@ public final class PlacementService {
         void revoked(String name, long timeoutMillis);
 
         void statusChanged(Map<String, SingletonStatus> statuses);
+
+        void maintenanceChanged(MaintenanceState state);
     }
 
     private final EventLoop loop;
@@ -45,10 +52,13 @@ public final class PlacementService {
     private final Listener listener;
     private final Placement placement;
     private final PlacementGroup group;
+    private final MaintenanceChanges changes;
     private final LoopTimer quorumPoll;
     private final Map<Long, Permit> permits = new HashMap<>();
+    private final Map<String, Permit> newestPermits = new HashMap<>();
     private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
     private Map<String, SingletonStatus> statuses = Map.of();
+    private MaintenanceModes modes = MaintenanceModes.NONE;
 
     public PlacementService(
             EventLoop loop,
@@ -57,12 +67,14 @@ public final class PlacementService {
             NodeLease lease,
             FencingTokens tokens,
             TokenStore store,
+            MaintenanceReplica maintenance,
             Listener listener) {
         this.loop = loop;
         this.lease = lease;
         this.store = store;
         this.listener = listener;
-        placement = new Placement(settings, loop, quorum, lease::current, tokens, new Effects());
+        placement = new Placement(settings, loop, quorum, lease::current, tokens, maintenance, new Effects());
+        changes = new MaintenanceChanges(loop, placement);
         group = new PlacementGroup(loop, placement);
         quorumPoll = loop.newTimer(this::readQuorum);
     }
@@ -95,6 +107,7 @@ public final class PlacementService {
     public void localChanged(Map<String, LocalState> states, Set<Long> returnedTokens) {
         loop.tryExecute(() -> {
             permits.keySet().removeAll(returnedTokens);
+            newestPermits.values().removeIf(permit -> returnedTokens.contains(permit.token()));
             returnedTokens.forEach(lease::release);
             placement.localChanged(states, returnedTokens);
         });
@@ -103,6 +116,17 @@ public final class PlacementService {
     /** Confirms that the other of two nodes is down. The result is false if the singleton does not wait for that. */
     public CompletableFuture<Boolean> takeOver(String name) {
         return CompletableFuture.supplyAsync(() -> placement.takeOver(name), loop);
+    }
+
+    /** Changes a maintenance mode. {@link carousel.api.maintenance.Maintenance#change} describes the result. */
+    public CompletableFuture<SortedMap<String, SingletonStatus>> change(MaintenanceRequest request) {
+        return CompletableFuture.completedFuture(request).thenComposeAsync(changes::start, loop);
+    }
+
+    /** Returns whether any node's supervisor is in the group. The future fails if the node is not running. */
+    public static CompletableFuture<Boolean> isInUse(Cpg cpg) {
+        return cpg.members(InternalGroup.SUPERVISORS.groupName())
+                .thenApply(members -> members.stream().anyMatch(PlacementGroup::isService));
     }
 
     /** Stops all instances. The future completes when other nodes have taken over, or cannot do so now. */
@@ -115,6 +139,7 @@ public final class PlacementService {
     public void close() {
         loop.tryExecute(() -> {
             permits.values().forEach(Permit::expire);
+            changes.close();
             group.use(null);
         });
     }
@@ -129,6 +154,7 @@ public final class PlacementService {
         public void start(String name, long token, Lease decided) {
             Permit permit = lease.grant(token, decided);
             permits.put(token, permit);
+            newestPermits.put(name, permit);
             if (!quorumPoll.isRunning()) {
                 quorumPoll.start(QUORUM_POLL_NANOS);
             }
@@ -142,7 +168,9 @@ public final class PlacementService {
                 // The node may have left the group but not the ring. The other nodes then wait for only one lease.
                 permit.lease().stopRenewing();
             }
-            loop.newTimer(permit::expire).start(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+            if (timeoutMillis < Placement.PLANNED_STOP_MILLIS) {
+                loop.newTimer(permit::expire).start(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+            }
             listener.revoked(name, timeoutMillis);
             LOG.info("Stopping singleton {}, because {}.", name, reason);
         }
@@ -169,6 +197,13 @@ public final class PlacementService {
 
         @Override
         public void updated() {
+            MaintenanceModes nowModes = placement.view().modes();
+            if (!nowModes.equals(modes)) {
+                modes = nowModes;
+                newestPermits.forEach((name, permit) -> permit.setFrozen(nowModes.isOn(Kind.FROZEN, name)));
+                listener.maintenanceChanged(nowModes.state());
+            }
+            changes.placementChanged();
             Map<String, SingletonStatus> now = placement.statuses();
             if (!now.equals(statuses)) {
                 statuses = now;

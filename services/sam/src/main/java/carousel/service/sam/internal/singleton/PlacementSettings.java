@@ -2,6 +2,7 @@ package carousel.service.sam.internal.singleton;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
+import carousel.api.node.NodeNames;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -10,11 +11,17 @@ import java.util.stream.Collectors;
  *
  * @param nodeId this node
  * @param nodeIds all configured nodes
+ * @param names the names of those nodes, for messages
  */
-public record PlacementSettings(int nodeId, Set<Integer> nodeIds) {
+public record PlacementSettings(int nodeId, Set<Integer> nodeIds, NodeNames names) {
+    /** Creates the settings of nodes without names. */
+    public PlacementSettings(int nodeId, Set<Integer> nodeIds) {
+        this(nodeId, nodeIds, NodeNames.NONE);
+    }
+
     public static PlacementSettings of(ClusterConfiguration configuration) {
         Set<Integer> nodeIds =
                 configuration.nodes().stream().map(NodeConfiguration::nodeId).collect(Collectors.toSet());
-        return new PlacementSettings(configuration.totem().nodeId(), nodeIds);
+        return new PlacementSettings(configuration.totem().nodeId(), nodeIds, NodeNames.of(configuration));
     }
 }

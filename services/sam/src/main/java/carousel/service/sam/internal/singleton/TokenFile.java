@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.singleton;
 
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,11 +11,17 @@ import java.util.concurrent.CompletableFuture;
 
 /** Stores the highest fencing token as a decimal number. The file exists only after a large ring sequence number. */
 public final class TokenFile implements TokenStore {
+    private final Path directory;
     private final Path file;
 
     /** Uses a file in the supervisor's directory. Its name starts with a dot, unlike that of an application. */
     public TokenFile(Path directory) {
+        this.directory = directory;
         file = directory.resolve(".fencing-token");
+    }
+
+    public Path directory() {
+        return directory;
     }
 
     /** Returns the stored token, or 0 if there is none. Blocks on the disk. */
@@ -49,7 +55,7 @@ public final class TokenFile implements TokenStore {
                 written.completeExceptionally(e);
             }
         };
-        DaemonThreads.named("carousel-sam-token").newThread(task).start();
+        ThreadPools.startWhenPossible("carousel-sam-token", task);
         return written;
     }
 }

@@ -8,9 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.maintenance.MaintenanceRequest.Action;
 import carousel.api.totem.FailoverTimes.Guarantee;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +31,9 @@ class PlacementTest {
     private static final LocalState CRASH_LOOP = new LocalState(Availability.READY, true);
 
     private SimulatedCluster cluster = new SimulatedCluster(3, new Random(1));
+    private boolean hasMaintenance;
+    private boolean losesModes;
+    private long completedRequests;
 
     private void settle(int... sides) {
         cluster.partition(sides);
@@ -72,6 +79,23 @@ class PlacementTest {
     }
 
     @Test
+    void neverRunsTwoInstancesAndObeysCompletedMaintenanceRequests() {
+        hasMaintenance = true;
+        int seeds = Integer.getInteger("carousel.seeds", 100) / 3;
+        simulate(seeds, each -> each.guarantee = Guarantee.LEASE);
+        simulate(seeds, each -> each.guarantee = Guarantee.TIMEOUTS);
+        assertTrue(completedRequests > 2L * seeds, completedRequests + " requests have completed");
+    }
+
+    @Test
+    void simulationFindsAForbiddenStartIfNodesLoseTheirModes() {
+        hasMaintenance = true;
+        losesModes = true;
+        AssertionError failure = assertThrows(AssertionError.class, () -> simulate(100, each -> {}));
+        assertTrue(failure.toString().contains("although"), failure.toString());
+    }
+
+    @Test
     void simulationFindsTwoInstancesIfTheDelayIgnoresTheOverlap() {
         assertFindsTwoInstances(each -> {
             each.guarantee = Guarantee.TIMEOUTS;
@@ -109,6 +133,9 @@ class PlacementTest {
         for (int step = 0; step < 40; step++) {
             SimulatedCluster.Node node = cluster.node(1 + random.nextInt(size));
             String name = NAMES.get(random.nextInt(NAMES.size()));
+            if (hasMaintenance) {
+                requestMaintenance(name, size, random);
+            }
             switch (random.nextInt(15)) {
                 case 0, 1 -> cluster.partition(random.ints(size, 1, 3).toArray());
                 case 2 -> cluster.partition(random.ints(size, 0, 3).toArray());
@@ -131,7 +158,47 @@ class PlacementTest {
         NAMES.forEach(name -> cluster.node(size).exit(name, READY));
         cluster.node(size).setJoined(true);
         cluster.advance(SETTLE_MILLIS);
+        if (hasMaintenance) {
+            completedRequests += cluster.oracle.completedRequests();
+            endMaintenance(size);
+        }
         NAMES.forEach(name -> assertEquals(1, cluster.owners(name).size(), "Instances of " + name + " at the end"));
+    }
+
+    /** Makes a random request, which may be in flight during the next fault. Sometimes all nodes lose power. */
+    private void requestMaintenance(String name, int size, Random random) {
+        List<Action> actions = List.of(Action.values());
+        Action action = actions.get(random.nextInt(actions.size()));
+        Futures.ignore(cluster.node(1 + random.nextInt(size))
+                .request(new MaintenanceRequest(action, name, 1 + random.nextInt(size), false)));
+        cluster.advance(random.nextInt(random.nextBoolean() ? 100 : 3000));
+        if (random.nextInt(10) == 0) {
+            cluster.partition(new int[size]);
+            for (int id = 1; losesModes && id <= size; id++) {
+                cluster.node(id).storedModes = MaintenanceModes.NONE;
+            }
+            cluster.partition(new int[size]);
+            cluster.partition(random.ints(size, 0, 2).toArray());
+        }
+    }
+
+    /** Checks that all nodes have stored the same modes, and turns them off. */
+    private void endMaintenance(int size) {
+        IntStream.rangeClosed(1, size).forEach(id -> cluster.node(id).setJoined(true));
+        cluster.advance(SETTLE_MILLIS);
+        List<MaintenanceRequest> requests = new ArrayList<>();
+        for (int id = 1; id <= size; id++) {
+            assertEquals(cluster.node(1).storedModes, cluster.node(id).storedModes);
+            requests.add(new MaintenanceRequest(Action.UNSTANDBY, "", id, false));
+        }
+        for (String name : NAMES) {
+            requests.add(new MaintenanceRequest(Action.ENABLE, name, 0, false));
+            requests.add(new MaintenanceRequest(Action.UNFREEZE, name, 0, false));
+        }
+        var results = requests.stream().map(cluster.node(1)::request).toList();
+        cluster.advance(SETTLE_MILLIS);
+        results.forEach(
+                result -> assertEquals(1, result.thenApply(statuses -> 1).getNow(0), "Completed requests"));
     }
 
     /** Freezes the owner, perhaps just after it has left the group, and later powers it off. */
@@ -195,7 +262,7 @@ class PlacementTest {
         cluster.advance(SETTLE_MILLIS);
         cluster.node(2).updateBundle();
         cluster.node(1).exit("web", LocalState.ABSENT);
-        assertEquals("Node 3 is absent, and may still run it.", waitReasonAfter(200, 2));
+        assertEquals("n3 (id 3) is absent, and may still run it.", waitReasonAfter(200, 2));
         assertStartsAfter(2, TakeoverDelay.millisAfter(LEASE_MILLIS) - 200);
     }
 
@@ -321,7 +388,7 @@ class PlacementTest {
         exit(3, new LocalState(Availability.UNCOORDINATED, false));
         exit(1, READY);
         assertOwners();
-        assertEquals("Node 3 runs it without \"singleton: yes\".", waitReason(1));
+        assertEquals("n3 (id 3) runs it without \"singleton: yes\".", waitReason(1));
         exit(3, READY);
         assertOwners(1);
     }
@@ -367,7 +434,7 @@ class PlacementTest {
         cluster.node(1).placement().unreadable(3);
         exit(1, READY);
         assertOwners();
-        assertEquals("Node 3 has not reported its applications.", waitReason(1));
+        assertEquals("n3 (id 3) has not reported its applications.", waitReason(1));
         start(1);
         cluster.hasQuorumProvider = false;
         settle(1);

@@ -8,7 +8,10 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.InternalGroupChange;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.loop.LoopTimer;
+import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.node.NodeNames;
 import carousel.api.quorum.QuorumState;
+import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
@@ -27,6 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -40,12 +44,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With leases, a quorate ring forms only after the leases of the other nodes have ended, and a guard kills each
  * instance at the end of its stop time.
+ *
+ * <p>A {@link MaintenanceOracle} checks each start and each planned stop against the completed maintenance requests.
  */
 final class SimulatedCluster {
     static final List<String> NAMES = List.of("db", "web");
     static final int SKEW_MILLIS = 4000;
     static final int LEASE_MILLIS = 3800;
     static final int RENEWAL_MILLIS = 600;
+    static final int STOP_TIMEOUT_MILLIS = 8000;
     static final int SETTLE_MILLIS = 30_000;
 
     private static final int SERVICE_PROCESS_ID = 1 << 30;
@@ -55,6 +62,7 @@ final class SimulatedCluster {
     private final SortedMap<Integer, Node> nodes = new TreeMap<>();
     private final Map<String, Long> lastTokens = new HashMap<>();
     private final SimulatedGroup group;
+    final MaintenanceOracle oracle = new MaintenanceOracle();
     private int pendingRings;
 
     /** Runs the group's steps. They take no time, except just before a partition, when they wait in this queue. */
@@ -77,6 +85,7 @@ final class SimulatedCluster {
     /** Creates a cluster whose nodes are down. Two nodes use {@code two_node}. */
     SimulatedCluster(int size, Random random) {
         this.random = random;
+        oracle.isEnabled = size != 2;
         group = new SimulatedGroup(random.nextLong(), size);
         group.runOn(step -> {
             if (isCongested) {
@@ -214,8 +223,9 @@ final class SimulatedCluster {
         private boolean isFrozen;
         private long storedToken;
         long storedSequence;
+        MaintenanceModes storedModes = MaintenanceModes.NONE;
 
-        /** Whether writes of the fencing token complete. */
+        /** Whether writes of the fencing token and of the maintenance modes complete. */
         boolean hasDisk = true;
 
         private int side;
@@ -227,6 +237,14 @@ final class SimulatedCluster {
 
         Placement placement() {
             return Objects.requireNonNull(supervisor).placement;
+        }
+
+        /** Makes a maintenance request. It never completes if the node is down or frozen. */
+        CompletableFuture<SortedMap<String, SingletonStatus>> request(MaintenanceRequest request) {
+            Supervisor current = Objects.requireNonNull(supervisor, "The node has never been switched on or off");
+            return side == 0 || isFrozen
+                    ? new CompletableFuture<>()
+                    : oracle.watch(request, current::isActive, () -> current.changes.start(request));
         }
 
         private QuorumState state() {
@@ -388,21 +406,38 @@ final class SimulatedCluster {
         private final Node node;
         private final Placement placement;
         private final PlacementGroup membership;
+        private final MaintenanceChanges changes;
         private final Map<String, Permit> permits = new HashMap<>();
 
         Supervisor(Node node) {
             this.node = node;
+            FencingTokens tokens = new FencingTokens(
+                    node.highestToken,
+                    node.storedToken,
+                    () -> epochSeconds * 1000 + TimeUnit.NANOSECONDS.toMillis(loop.nanoTime()));
+            NodeNames names =
+                    new NodeNames(nodes.keySet().stream().collect(Collectors.toMap(id -> id, id -> "n" + id)));
             placement = new Placement(
-                    new PlacementSettings(node.id, nodes.keySet()),
+                    new PlacementSettings(node.id, nodes.keySet(), names),
                     loop,
                     node::state,
                     node.lease::current,
-                    new FencingTokens(
-                            node.highestToken,
-                            node.storedToken,
-                            () -> epochSeconds * 1000 + TimeUnit.NANOSECONDS.toMillis(loop.nanoTime())),
+                    tokens,
+                    new MaintenanceReplica(loop, tokens, node.storedModes, this::storeModes),
                     this);
             membership = new PlacementGroup(loop, placement);
+            changes = new MaintenanceChanges(loop, placement);
+        }
+
+        private CompletableFuture<Void> storeModes(MaintenanceModes modes) {
+            CompletableFuture<Void> written = new CompletableFuture<>();
+            within(50, () -> {
+                if (isActive() && node.hasDisk) {
+                    node.storedModes = modes;
+                    written.complete(null);
+                }
+            });
+            return written;
         }
 
         private boolean isActive() {
@@ -421,6 +456,7 @@ final class SimulatedCluster {
             if (isActive()) {
                 assertEquals(List.of(), owners(name), "Node " + node.id + " starts a second instance of " + name);
                 assertTrue(token > lastTokens.getOrDefault(name, 0L), "The token of " + name + " has not risen");
+                oracle.starting(name, node.id);
                 lastTokens.put(name, token);
                 node.instances.put(name, token);
                 Permit permit = node.lease.grant(token, lease);
@@ -443,7 +479,10 @@ final class SimulatedCluster {
             if (timeoutMillis <= InstanceLease.STOP_MILLIS) {
                 Objects.requireNonNull(permits.get(name)).lease().stopRenewing();
             }
-            within(timeoutMillis, () -> {
+            if (timeoutMillis == Placement.PLANNED_STOP_MILLIS) {
+                oracle.stopping(name);
+            }
+            within(Math.min(timeoutMillis, STOP_TIMEOUT_MILLIS), () -> {
                 if (!node.isFrozen) {
                     kill(name, token);
                 }
@@ -468,7 +507,7 @@ final class SimulatedCluster {
 
         @Override
         public void updated() {
-            // the tests query the placement themselves
+            changes.placementChanged();
         }
     }
 }

@@ -1,0 +1,154 @@
+package carousel.cluster.internal.command;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.maintenance.Maintenance;
+import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.maintenance.MaintenanceRequest.Action;
+import carousel.api.node.Node;
+import carousel.api.node.NodeNames;
+import carousel.api.sam.SingletonStatus;
+import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.CommandLine;
+import carousel.text.log.Futures;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The subcommands of {@code carousel cluster} that change maintenance modes. They also work on an unmanaged node. */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = MaintenanceCommand.class)
+public final class MaintenanceCommand {
+    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+
+    /** Longer than the service's own timeouts, which have better messages. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    volatile @Nullable Node node;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    volatile @Nullable Maintenance maintenance;
+
+    /** Runs a subcommand that is named after an {@link Action}, and returns its output. */
+    String run(CommandLine line) throws CommandFailure {
+        Node running = node;
+        if (running == null) {
+            throw new CommandFailure("The node is starting or stopping. Try again.");
+        }
+        ClusterConfiguration configuration = await(running.configuration());
+        return run(line, configuration.totem().nodeId(), NodeNames.of(configuration));
+    }
+
+    String run(CommandLine line, int localId, NodeNames names) throws CommandFailure {
+        MaintenanceRequest request = parse(line, localId, names);
+        Maintenance service = maintenance;
+        if (service == null) {
+            throw new CommandFailure("Maintenance modes are not available. Start the bundle carousel.service.sam.");
+        }
+        LOG.info(
+                "Running \"cluster {}\"",
+                Printable.of((line.subcommand() + " " + String.join(" ", line.operands())).strip()));
+        Map<String, SingletonStatus> singletons = await(service.change(request));
+        return line.isJson() ? json(request, singletons, names) : text(request, singletons, names);
+    }
+
+    private static MaintenanceRequest parse(CommandLine line, int localId, NodeNames names) throws CommandFailure {
+        Action action = Action.valueOf(line.subcommand().toUpperCase(Locale.ROOT));
+        List<String> operands = line.operands();
+        boolean isForced = line.has("--force");
+        if (action == Action.STANDBY || action == Action.UNSTANDBY) {
+            return new MaintenanceRequest(
+                    action, "", operands.isEmpty() ? localId : nodeId(operands.get(0), names), isForced);
+        }
+        if (action == Action.MOVE && line.has("--clear") == (operands.size() == 2)) {
+            throw line.usageError("move needs either NODE or --clear");
+        }
+        return new MaintenanceRequest(
+                action, operands.get(0), operands.size() == 2 ? nodeId(operands.get(1), names) : 0, isForced);
+    }
+
+    /** Resolves a node's name or id. The service checks an id, because that of a removed node may still be in use. */
+    private static int nodeId(String operand, NodeNames names) throws CommandFailure {
+        for (Map.Entry<Integer, String> named : names.byId().entrySet()) {
+            if (named.getValue().equals(operand)) {
+                return named.getKey();
+            }
+        }
+        if (operand.matches("[1-9][0-9]{0,9}") && Long.parseLong(operand) < 1L << Integer.SIZE) {
+            return Integer.parseUnsignedInt(operand);
+        }
+        throw new CommandFailure(Printable.of("There is no node \"" + operand + "\". The nodes are "
+                + names.list(names.byId().keySet()) + "."));
+    }
+
+    private static String text(MaintenanceRequest request, Map<String, SingletonStatus> singletons, NodeNames names) {
+        String nodeName = names.describe(request.nodeId());
+        String singleton = "Singleton " + request.singleton();
+        StringBuilder text = new StringBuilder(
+                switch (request.action()) {
+                    case STANDBY -> nodeName + " is in standby.";
+                    case UNSTANDBY -> nodeName + " is back in service.";
+                    case MOVE ->
+                        singleton + (request.nodeId() == 0 ? " prefers no node." : " prefers " + nodeName + ".");
+                    case DISABLE -> singleton + " is disabled.";
+                    case ENABLE -> singleton + " is enabled.";
+                    case FREEZE -> singleton + " is frozen. It is neither restarted nor moved.";
+                    case UNFREEZE -> singleton + " is no longer frozen.";
+                });
+        singletons.forEach((name, status) -> {
+            text.append("\nSingleton ").append(name);
+            if (status.ownerNodeId() != 0) {
+                text.append(" runs on ")
+                        .append(names.describe(status.ownerNodeId()))
+                        .append('.');
+            } else if (request.action() == Action.DISABLE) {
+                text.append(" runs on no reachable node.");
+            } else {
+                text.append(" runs on no reachable node. ").append(status.waitReason());
+            }
+        });
+        return text.toString();
+    }
+
+    private static String json(MaintenanceRequest request, Map<String, SingletonStatus> singletons, NodeNames names) {
+        return new JsonObject()
+                .with("action", request.action().name().toLowerCase(Locale.ROOT))
+                .with("singleton", request.singleton())
+                .with("node", Integer.toUnsignedLong(request.nodeId()))
+                .with("node_name", names.byId().getOrDefault(request.nodeId(), ""))
+                .with(
+                        "singletons",
+                        singletons.entrySet().stream()
+                                .map(singleton -> json(singleton.getKey(), singleton.getValue(), names))
+                                .toList())
+                .text();
+    }
+
+    private static JsonObject json(String name, SingletonStatus status, NodeNames names) {
+        return new JsonObject()
+                .with("name", name)
+                .with("owner", Integer.toUnsignedLong(status.ownerNodeId()))
+                .with("owner_name", names.byId().getOrDefault(status.ownerNodeId(), ""))
+                .with("wait_reason", status.waitReason());
+    }
+
+    private static <T> T await(CompletableFuture<T> result) throws CommandFailure {
+        return Futures.await(
+                result,
+                TIMEOUT,
+                cause -> new CommandFailure(Printable.of(String.valueOf(cause.getMessage()))),
+                () -> new CommandFailure("The node did not respond within " + TIMEOUT.toSeconds()
+                        + " s. The change may still take effect. Check \"carousel cluster status\"."),
+                interrupt -> new CommandFailure("The command was interrupted. The change may still take effect."));
+    }
+}

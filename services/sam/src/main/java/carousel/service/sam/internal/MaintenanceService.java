@@ -1,0 +1,155 @@
+package carousel.service.sam.internal;
+
+import carousel.api.CorosyncException;
+import carousel.api.cpg.Cpg;
+import carousel.api.loop.LoopTimer;
+import carousel.api.maintenance.Maintenance;
+import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.maintenance.MaintenanceState;
+import carousel.api.node.NodeNames;
+import carousel.api.sam.SingletonStatus;
+import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.service.sam.internal.singleton.MaintenanceFile;
+import carousel.service.sam.internal.singleton.MaintenanceModes;
+import carousel.service.sam.internal.singleton.PlacementService;
+import carousel.text.log.Futures;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements {@link Maintenance}. Every node must keep a copy of the modes, but most clusters use neither modes nor
+ * singletons. A node without singletons therefore joins the placement only when it has stored modes, gets a request, or
+ * finds another supervisor in the group.
+ */
+final class MaintenanceService implements Maintenance {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
+    /** A node cannot receive the changes of a group that it has not joined, so it polls its local member list. */
+    private static final long GROUP_POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final SupervisorLoop loop;
+    private final Supplier<@Nullable Cpg> cpg;
+    private final Supplier<Supervision> supervision;
+    private final LoopTimer groupPoll;
+    private final List<Consumer<MaintenanceState>> listeners = new CopyOnWriteArrayList<>();
+    private final boolean hasStoredModes;
+    private volatile MaintenanceState state;
+
+    /**
+     * Reads the stored modes, so that no client sees a node leave standby during an update of the bundle.
+     *
+     * @param supervision creates the supervision if necessary, and is called on the event loop
+     */
+    MaintenanceService(
+            Path directory, SupervisorLoop loop, Supplier<@Nullable Cpg> cpg, Supplier<Supervision> supervision) {
+        this.loop = loop;
+        this.cpg = cpg;
+        this.supervision = supervision;
+        groupPoll = loop.newTimer(this::pollGroup);
+        MaintenanceModes stored = read(directory);
+        hasStoredModes = stored == null || !stored.equals(MaintenanceModes.NONE);
+        state = stored == null ? MaintenanceState.NONE : stored.state();
+    }
+
+    private static @Nullable MaintenanceModes read(Path directory) {
+        try {
+            return new MaintenanceFile(directory).read();
+        } catch (IOException e) {
+            LOG.debug("Cannot read the maintenance modes. The placement reports this when it starts.", e);
+            return null;
+        }
+    }
+
+    /** Joins the placement, or begins to watch for a reason to. Call it on the event loop. */
+    void start() {
+        if (hasStoredModes) {
+            join();
+        } else {
+            groupPoll.start(GROUP_POLL_NANOS);
+        }
+    }
+
+    /** Follows the modes of a new supervision. */
+    void attach(Singletons singletons) {
+        singletons.onMaintenanceChange(this::publish);
+    }
+
+    private void pollGroup() {
+        Cpg current = cpg.get();
+        if (current == null) {
+            groupPoll.start(GROUP_POLL_NANOS);
+            return;
+        }
+        Futures.whenDone(
+                PlacementService.isInUse(current),
+                LOG,
+                "Looking for other supervisors",
+                (isInUse, failure) -> loop.tryExecute(() -> {
+                    if (Boolean.TRUE.equals(isInUse)) {
+                        join();
+                    } else {
+                        groupPoll.start(GROUP_POLL_NANOS);
+                    }
+                }));
+    }
+
+    private void join() {
+        try {
+            supervision.get().singletons().join();
+        } catch (CorosyncException e) {
+            LOG.warn("This node does not follow the maintenance modes. {}", e.getMessage());
+        }
+    }
+
+    private synchronized void publish(MaintenanceState next) {
+        if (next.equals(state)) {
+            return;
+        }
+        state = next;
+        for (Consumer<MaintenanceState> listener : listeners) {
+            try {
+                listener.accept(next);
+            } catch (RuntimeException e) {
+                LOG.error("A listener for the maintenance modes has failed.", e);
+            }
+        }
+    }
+
+    @Override
+    public MaintenanceState state() {
+        return state;
+    }
+
+    @Override
+    public synchronized AutoCloseable track(Consumer<MaintenanceState> listener) {
+        listener.accept(state);
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    @Override
+    public CompletableFuture<SortedMap<String, SingletonStatus>> change(MaintenanceRequest request) {
+        return loop.call(() -> supervision.get().singletons().change(request));
+    }
+
+    /** Lists the modes for the log. */
+    static String describe(MaintenanceState state, NodeNames names) {
+        List<String> modes = new ArrayList<>();
+        state.standbyNodeIds().forEach(nodeId -> modes.add(names.describe(nodeId) + " is in standby"));
+        state.disabled().forEach(name -> modes.add(name + " is disabled"));
+        state.frozen().forEach(name -> modes.add(name + " is frozen"));
+        state.preferredNodeIds().forEach((name, nodeId) -> modes.add(name + " prefers " + names.describe(nodeId)));
+        return modes.isEmpty() ? "all modes are off" : String.join(", ", modes);
+    }
+}

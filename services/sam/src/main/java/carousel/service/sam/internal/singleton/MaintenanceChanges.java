@@ -1,0 +1,235 @@
+package carousel.service.sam.internal.singleton;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.maintenance.MaintenanceRequest.Action;
+import carousel.api.sam.SingletonStatus;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
+import carousel.service.sam.internal.singleton.PlacementReport.Modes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out the maintenance requests that are made on this node. A request waits for the supervisors of all ring
+ * members, changes the mode, and then waits until they have stored it and the singletons have followed. Use only on the
+ * placement's event loop.
+ */
+final class MaintenanceChanges {
+    /** How long a request waits for supervisors to join the group. One without singletons joins only when others have. */
+    static final long JOIN_TIMEOUT_MILLIS = 10_000;
+
+    private static final long FORCED_JOIN_TIMEOUT_MILLIS = 4000;
+
+    /** How long a request waits for the disks and for the singletons. */
+    static final long EFFECT_TIMEOUT_MILLIS = 60_000;
+
+    private static final String UNKNOWN_OUTCOME =
+            " The change may still take effect. Check \"carousel cluster status\", and repeat the command.";
+
+    private final EventLoop loop;
+    private final Placement placement;
+    private final List<Change> pending = new ArrayList<>();
+    private final LoopTimer check;
+
+    MaintenanceChanges(EventLoop loop, Placement placement) {
+        this.loop = loop;
+        this.placement = placement;
+        check = loop.newTimer(() -> List.copyOf(pending).forEach(change -> change.advance(false)));
+    }
+
+    /** Starts a request. {@link carousel.api.maintenance.Maintenance#change} describes the result. */
+    CompletableFuture<SortedMap<String, SingletonStatus>> start(MaintenanceRequest request) {
+        Change change = new Change(request);
+        pending.add(change);
+        change.timeout.start(
+                TimeUnit.MILLISECONDS.toNanos(request.isForced() ? FORCED_JOIN_TIMEOUT_MILLIS : JOIN_TIMEOUT_MILLIS));
+        change.advance(false);
+        return change.result;
+    }
+
+    /** Checks the pending requests after the current task, because they may call the placement. */
+    void placementChanged() {
+        if (!pending.isEmpty() && !check.isRunning()) {
+            check.start(0);
+        }
+    }
+
+    void close() {
+        List.copyOf(pending)
+                .forEach(change -> change.fail(new CorosyncException(
+                        CorosyncStatus.LIBRARY, "The supervisor of this node has stopped." + UNKNOWN_OUTCOME)));
+    }
+
+    private final class Change {
+        private final MaintenanceRequest request;
+        private final Mode mode;
+        private final CompletableFuture<SortedMap<String, SingletonStatus>> result = new CompletableFuture<>();
+        private final LoopTimer timeout = loop.newTimer(() -> advance(true));
+        private final SortedSet<String> affected = new TreeSet<>();
+
+        /** The change that was made; null while the request waits for the supervisors. */
+        private @Nullable Setting setting;
+
+        Change(MaintenanceRequest request) {
+            this.request = request;
+            mode = MaintenanceRules.modeOf(request);
+        }
+
+        void advance(boolean isOverdue) {
+            placement.checkQuorum();
+            PlacementView view = placement.view();
+            try {
+                if (setting == null) {
+                    begin(view, isOverdue);
+                } else {
+                    finish(view, setting, isOverdue);
+                }
+            } catch (CorosyncException e) {
+                fail(e);
+            }
+        }
+
+        private void begin(PlacementView view, boolean isOverdue) {
+            if (!view.quorum().quorate()) {
+                throw new CorosyncException(
+                        CorosyncStatus.TRY_AGAIN,
+                        "This node has no quorum, so nothing was changed. Run the command on a quorate node, or start more nodes.");
+            }
+            Set<Integer> silent = ringAndGroup(view);
+            silent.removeAll(view.reports().keySet());
+            Set<Integer> old = new TreeSet<>(view.reports().keySet());
+            old.removeIf(view::supportsModes);
+            if (!old.isEmpty() && !request.isForced()) {
+                throw unsupported("These nodes run an older release, which has no maintenance modes: "
+                        + view.settings().names().list(old) + ". Upgrade them");
+            }
+            if (!silent.isEmpty() && !isOverdue) {
+                return;
+            }
+            if (silent.contains(view.settings().nodeId())) {
+                throw new CorosyncException(
+                        CorosyncStatus.TRY_AGAIN,
+                        "This node has not joined the supervisors' process group, so nothing was changed. Check that the bundle carousel.service.cpg is active, and try again.");
+            }
+            if (!silent.isEmpty() && !request.isForced()) {
+                throw unsupported(
+                        "These nodes are in the ring, but their supervisors do not respond: "
+                                + view.settings().names().list(silent)
+                                + ". They may run an older release, Corosync, or no bundle carousel.service.sam. Upgrade or repair them");
+            }
+            MaintenanceRules.check(request, view);
+            affected.addAll(MaintenanceRules.affectedSingletons(request, view));
+            timeout.start(TimeUnit.MILLISECONDS.toNanos(EFFECT_TIMEOUT_MILLIS));
+            setting = placement.setMode(mode, MaintenanceRules.valueOf(request));
+        }
+
+        private void finish(PlacementView view, Setting made, boolean isOverdue) {
+            if (!view.quorum().quorate() || view.members().isEmpty()) {
+                throw incomplete("This node has lost quorum or the supervisors' process group." + UNKNOWN_OUTCOME);
+            }
+            Set<Integer> lagging = ringAndGroup(view);
+            lagging.removeIf(nodeId -> hasStored(view, nodeId, made) || isIgnored(view, nodeId));
+            if (!lagging.isEmpty()) {
+                if (isOverdue) {
+                    throw incomplete("These nodes have not stored the change: "
+                            + view.settings().names().list(lagging) + ". See their logs." + UNKNOWN_OUTCOME);
+                }
+                return;
+            }
+            if (view.modes().get(mode).value() != made.value()) {
+                throw incomplete("A concurrent command has replaced the change. Check \"carousel cluster status\".");
+            }
+            SortedMap<String, SingletonStatus> statuses = new TreeMap<>();
+            for (String name : affected) {
+                SingletonStatus status = placement.reportedStatus(name);
+                if (!isSettled(view, name, status)) {
+                    if (isOverdue) {
+                        throw incomplete("The change is stored, but the singleton " + name + " has not followed within "
+                                + EFFECT_TIMEOUT_MILLIS / 1000 + " s. Watch it with \"carousel cluster status\".");
+                    }
+                    return;
+                }
+                statuses.put(name, status);
+            }
+            checkDestination(view, statuses.get(request.singleton()));
+            end();
+            result.complete(statuses);
+        }
+
+        /** Fails a move that has ended elsewhere, for example because its destination has failed meanwhile. */
+        private void checkDestination(PlacementView view, @Nullable SingletonStatus status) {
+            if (request.action() == Action.MOVE
+                    && request.nodeId() != 0
+                    && status != null
+                    && status.ownerNodeId() != request.nodeId()) {
+                throw incomplete("The singleton " + request.singleton() + " has not started on "
+                        + view.describe(request.nodeId()) + ". "
+                        + (status.ownerNodeId() == 0
+                                ? status.waitReason()
+                                : "It runs on " + view.describe(status.ownerNodeId()) + "."));
+            }
+        }
+
+        private boolean isSettled(PlacementView view, String name, SingletonStatus status) {
+            int owner = status.ownerNodeId();
+            return owner == 0
+                    ? !placement.isStartExpected(name)
+                    : !view.supportsModes(owner)
+                            || view.reasonToStop(name, owner, status.fencingToken())
+                                    .isEmpty();
+        }
+
+        private boolean hasStored(PlacementView view, int nodeId, Setting made) {
+            PlacementReport report = view.reports().get(nodeId);
+            Modes reported = report == null ? null : report.maintenance();
+            return reported != null
+                    && reported.isStored()
+                    && !reported.modes().get(mode).isOlderThan(made);
+        }
+
+        private boolean isIgnored(PlacementView view, int nodeId) {
+            return request.isForced()
+                    && (!view.members().contains(nodeId)
+                            || (view.reports().containsKey(nodeId) && !view.supportsModes(nodeId)));
+        }
+
+        void fail(CorosyncException failure) {
+            end();
+            result.completeExceptionally(failure);
+        }
+
+        private void end() {
+            timeout.cancel();
+            pending.remove(this);
+        }
+    }
+
+    private static Set<Integer> ringAndGroup(PlacementView view) {
+        Set<Integer> nodeIds = new TreeSet<>(view.quorum().members());
+        nodeIds.addAll(view.members());
+        nodeIds.add(view.settings().nodeId());
+        return nodeIds;
+    }
+
+    private static CorosyncException unsupported(String problemAndRemedy) {
+        return new CorosyncException(
+                CorosyncStatus.NOT_SUPPORTED,
+                problemAndRemedy + ", or use --force if they need not follow the change. Nothing was changed.");
+    }
+
+    private static CorosyncException incomplete(String message) {
+        return new CorosyncException(CorosyncStatus.BUSY, message);
+    }
+}

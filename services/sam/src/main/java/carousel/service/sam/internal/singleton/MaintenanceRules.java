@@ -1,0 +1,130 @@
+package carousel.service.sam.internal.singleton;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.maintenance.MaintenanceRequest.Action;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
+import carousel.service.sam.internal.singleton.PlacementReport.Entry;
+import java.util.List;
+import java.util.Set;
+
+/** Translates a maintenance request into a change of one mode, and rejects a request that cannot have its effect. */
+final class MaintenanceRules {
+    private MaintenanceRules() {}
+
+    static Mode modeOf(MaintenanceRequest request) {
+        return switch (request.action()) {
+            case STANDBY, UNSTANDBY -> Mode.standby(request.nodeId());
+            case MOVE -> new Mode(Kind.PREFERRED, request.singleton());
+            case DISABLE, ENABLE -> new Mode(Kind.DISABLED, request.singleton());
+            case FREEZE, UNFREEZE -> new Mode(Kind.FROZEN, request.singleton());
+        };
+    }
+
+    static int valueOf(MaintenanceRequest request) {
+        return switch (request.action()) {
+            case STANDBY, DISABLE, FREEZE -> 1;
+            case UNSTANDBY, ENABLE, UNFREEZE -> 0;
+            case MOVE -> request.nodeId();
+        };
+    }
+
+    /** Returns the singletons that may stop or start because of a request. */
+    static List<String> affectedSingletons(MaintenanceRequest request, PlacementView view) {
+        return view.singletons().stream()
+                .filter(name -> switch (request.action()) {
+                    case STANDBY -> runsOn(view, name, request.nodeId());
+                    case UNSTANDBY ->
+                        !view.modes().forbidsStart(name)
+                                && view.entries(name).values().stream().noneMatch(Entry::isStarted);
+                    default -> name.equals(request.singleton());
+                })
+                .toList();
+    }
+
+    private static boolean runsOn(PlacementView view, String name, int nodeId) {
+        Entry entry = view.entries(name).get(nodeId);
+        return entry != null && entry.isStarted();
+    }
+
+    /** Throws a {@link CorosyncException} if the request must be rejected. */
+    static void check(MaintenanceRequest request, PlacementView view) {
+        Mode mode = modeOf(request);
+        if (valueOf(request) == 0 && view.modes().get(mode).value() != 0) {
+            return; // a mode can be turned off after its subject has been removed
+        }
+        if (mode.kind() == Kind.STANDBY) {
+            checkNode(request.nodeId(), view);
+        } else {
+            checkSingleton(request.singleton(), view);
+        }
+        if (request.action() == Action.STANDBY && !request.isForced()) {
+            affectedSingletons(request, view).forEach(name -> checkNotFrozen(name, view));
+        } else if (request.action() == Action.DISABLE) {
+            checkNotFrozen(request.singleton(), view);
+        } else if (request.action() == Action.MOVE && request.nodeId() != 0) {
+            checkMove(request.singleton(), request.nodeId(), view);
+        }
+        if (!view.modes().hasCapacityFor(mode)) {
+            throw conflict(
+                    "The cluster has reached its limit of " + MaintenanceModes.MAX_REQUESTED_MODES
+                            + " maintenance modes, which counts those that were turned off. Stop all nodes, and delete sam/.maintenance in their state directories.");
+        }
+    }
+
+    private static void checkNode(int nodeId, PlacementView view) {
+        Set<Integer> nodeIds = view.settings().nodeIds();
+        if (nodeId == 0 || !nodeIds.contains(nodeId)) {
+            throw new CorosyncException(
+                    CorosyncStatus.NOT_EXIST,
+                    "There is no node with the id " + Integer.toUnsignedString(nodeId) + ". The nodes are "
+                            + view.settings().names().list(nodeIds) + ".");
+        }
+    }
+
+    private static void checkSingleton(String name, PlacementView view) {
+        Set<String> known = view.singletons();
+        if (!known.contains(name)) {
+            throw new CorosyncException(
+                    CorosyncStatus.NOT_EXIST,
+                    "No reachable node has a singleton \"" + name + "\". "
+                            + (known.isEmpty()
+                                    ? "A singleton is an application with \"singleton: yes\" in the section sam."
+                                    : "The singletons are: " + String.join(", ", known) + "."));
+        }
+    }
+
+    private static void checkNotFrozen(String name, PlacementView view) {
+        if (view.modes().isOn(Kind.FROZEN, name)) {
+            throw conflict(
+                    "The singleton " + name + " is frozen. Run \"carousel cluster unfreeze " + name + "\" first.");
+        }
+    }
+
+    private static void checkMove(String name, int nodeId, PlacementView view) {
+        checkNode(nodeId, view);
+        checkNotFrozen(name, view);
+        if (view.modes().isOn(Kind.DISABLED, name)) {
+            throw conflict(
+                    "The singleton " + name + " is disabled. Run \"carousel cluster enable " + name + "\" first.");
+        }
+        String refusal = "The singleton " + name + " cannot move to " + view.describe(nodeId) + ", because ";
+        Entry entry = view.entries(name).get(nodeId);
+        if (!view.reports().keySet().stream().allMatch(view::supportsModes)) {
+            throw conflict(refusal + "a node of an older release takes part in its placement. Upgrade all nodes.");
+        } else if (view.modes().isStandby(nodeId)) {
+            throw conflict(refusal + "that node is in standby. Run \"carousel cluster unstandby "
+                    + view.settings().names().name(nodeId) + "\" first.");
+        } else if (!view.reports().containsKey(nodeId)) {
+            throw conflict(refusal + "that node is not reachable. Start it first.");
+        } else if (entry == null || (entry.availability() != Availability.READY && !entry.isStarted())) {
+            throw conflict(refusal + "it is missing, stopped or failing there. See \"carousel sam\" on that node.");
+        }
+    }
+
+    private static CorosyncException conflict(String message) {
+        return new CorosyncException(CorosyncStatus.INVALID_PARAM, message);
+    }
+}

@@ -1,0 +1,146 @@
+package carousel.service.sam.internal.singleton;
+
+import carousel.api.quorum.QuorumState;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
+import carousel.service.sam.internal.singleton.PlacementReport.Entry;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What a node knows about the supervisors, and what the maintenance modes require of them. It is valid until the
+ * placement's next event.
+ *
+ * @param members the members of the group; empty while this node is not one
+ * @param reports the last delivered report of each member, including this node's
+ */
+record PlacementView(
+        PlacementSettings settings,
+        QuorumState quorum,
+        Set<Integer> members,
+        Map<Integer, PlacementReport> reports,
+        MaintenanceModes modes) {
+
+    /** Returns the reported entries for an application, by node id. */
+    Map<Integer, Entry> entries(String name) {
+        Map<Integer, Entry> entries = new TreeMap<>();
+        reports.forEach((nodeId, report) -> {
+            Entry entry = report.entries().get(name);
+            if (entry != null) {
+                entries.put(nodeId, entry);
+            }
+        });
+        return entries;
+    }
+
+    /** Returns the applications that are singletons on any member. */
+    SortedSet<String> singletons() {
+        SortedSet<String> names = new TreeSet<>();
+        reports.values()
+                .forEach(report -> report.entries().forEach((name, entry) -> {
+                    if (entry.availability() != Availability.UNCOORDINATED) {
+                        names.add(name);
+                    }
+                }));
+        return names;
+    }
+
+    /** Returns whether a node has reported, and knows about maintenance modes. Release 0.3.0 does not. */
+    boolean supportsModes(int nodeId) {
+        PlacementReport report = reports.get(nodeId);
+        return report != null && report.maintenance() != null;
+    }
+
+    boolean hasCurrentPeer() {
+        return reports.entrySet().stream()
+                .filter(node -> node.getKey() != settings.nodeId())
+                .map(node -> node.getValue().maintenance())
+                .anyMatch(reported -> reported != null && reported.isCurrent());
+    }
+
+    /** Returns whether a successor could start without a delay. Until then, a planned move leaves its instance running. */
+    boolean isReadyForMoves() {
+        return reports.keySet().containsAll(members)
+                && reports.values().stream()
+                        .map(PlacementReport::maintenance)
+                        .allMatch(reported -> reported == null || (reported.isCurrent() && !reported.isDelaying()));
+    }
+
+    /** Returns the node that gets an application next, given the entries of all nodes. */
+    Optional<Integer> bestCandidate(String name, Map<Integer, Entry> entries) {
+        Setting move = move(name);
+        boolean isMoving = entries.values().stream().allMatch(entry -> entry.newestToken() < move.revision());
+        // Among nodes with crash loops, the one that gave up longest ago tries next.
+        Comparator<Map.Entry<Integer, Entry>> preference = Comparator.comparing(
+                        (Map.Entry<Integer, Entry> node) -> !(isMoving && node.getKey() == move.value()))
+                .thenComparing(node -> !node.getValue().isIncumbent())
+                .thenComparingLong(node -> node.getValue().crashLoopToken())
+                .thenComparing(node -> node.getKey() != move.value())
+                .thenComparing(Map.Entry::getKey, Integer::compareUnsigned);
+        return entries.entrySet().stream()
+                .filter(node -> node.getValue().isCandidate())
+                .min(preference)
+                .map(Map.Entry::getKey);
+    }
+
+    /** Returns the last move. None counts while an old member would choose another candidate, and both would wait. */
+    private Setting move(String name) {
+        boolean isUnderstood = reports.keySet().stream().allMatch(this::supportsModes);
+        return (isUnderstood ? modes : MaintenanceModes.NONE).get(new Mode(Kind.PREFERRED, name));
+    }
+
+    /** Returns why the modes require a node to stop its instance with this token, or an empty string. */
+    String reasonToStop(String name, int nodeId, long token) {
+        if (modes.isOn(Kind.FROZEN, name)) {
+            return "";
+        }
+        if (modes.isOn(Kind.DISABLED, name)) {
+            return "it is disabled";
+        }
+        if (modes.isStandby(nodeId)) {
+            return "this node is in standby";
+        }
+        Setting move = move(name);
+        if (move.value() == 0 || move.value() == nodeId || move.revision() < token) {
+            return "";
+        }
+        Entry destination = entries(name).get(move.value());
+        return destination != null && destination.availability() == Availability.READY
+                ? "it moves to " + describe(move.value())
+                : "";
+    }
+
+    /** Returns why the modes let no node start a singleton, or an empty string. */
+    String reasonNotToStart(String name) {
+        if (modes.isOn(Kind.DISABLED, name)) {
+            return "It is disabled. To start it, run \"carousel cluster enable " + name + "\".";
+        }
+        return modes.isOn(Kind.FROZEN, name)
+                ? "It is frozen. To start it, run \"carousel cluster unfreeze " + name + "\"."
+                : "";
+    }
+
+    /** Explains why none of the nodes that have an application is a candidate. */
+    String reasonForNoCandidate(Set<Integer> nodeIds) {
+        Set<Integer> standby = new TreeSet<>(nodeIds);
+        standby.removeIf(nodeId -> !modes.isStandby(nodeId));
+        if (standby.isEmpty()) {
+            return "It is stopped or has failed on all reachable nodes.";
+        }
+        return (standby.equals(nodeIds)
+                        ? "All reachable nodes that have it are in standby"
+                        : "It is stopped or has failed on all reachable nodes that are not in standby")
+                + ". Run \"carousel cluster unstandby NODE\" for one of: "
+                + settings.names().list(standby) + ".";
+    }
+
+    String describe(int nodeId) {
+        return settings.names().describe(nodeId);
+    }
+}

@@ -1,0 +1,353 @@
+package carousel.service.sam.internal.singleton;
+
+import static carousel.service.sam.internal.singleton.SimulatedCluster.SETTLE_MILLIS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.CorosyncException;
+import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.maintenance.MaintenanceRequest.Action;
+import carousel.api.maintenance.MaintenanceState;
+import carousel.api.sam.SingletonStatus;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
+import carousel.service.sam.internal.singleton.PlacementReport.Claim;
+import carousel.service.sam.internal.singleton.PlacementReport.Entry;
+import carousel.text.log.Futures;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests each maintenance mode in a {@link SimulatedCluster}. {@link PlacementTest} mixes them with random faults. */
+class MaintenanceTest {
+    private static final LocalState READY = new LocalState(Availability.READY, false);
+
+    private final SimulatedCluster cluster = new SimulatedCluster(3, new Random(1));
+
+    /** Starts all nodes, with web on node 1. */
+    @BeforeEach
+    void start() {
+        settle(1, 1, 1);
+        for (LocalState state : List.of(LocalState.ABSENT, READY)) {
+            exit(2, state);
+            exit(3, state);
+        }
+        assertOwners(1);
+    }
+
+    private void settle(int... sides) {
+        cluster.partition(sides);
+        cluster.advance(SETTLE_MILLIS);
+    }
+
+    private void exit(int nodeId, LocalState state) {
+        cluster.node(nodeId).exit("web", state);
+        cluster.advance(500);
+    }
+
+    private void assertOwners(Integer... nodeIds) {
+        assertEquals(List.of(nodeIds), cluster.owners("web"));
+    }
+
+    private <T> T await(CompletableFuture<T> result) {
+        for (int millis = 0; !result.isDone(); millis += 10) {
+            assertTrue(millis < 3 * SETTLE_MILLIS, "The request has not completed");
+            cluster.advance(10);
+        }
+        return result.join();
+    }
+
+    private CompletableFuture<SortedMap<String, SingletonStatus>> begin(int origin, Action action, int nodeId) {
+        return cluster.node(origin).request(new MaintenanceRequest(action, "web", nodeId, false));
+    }
+
+    private SortedMap<String, SingletonStatus> request(int origin, Action action, int nodeId) {
+        return await(begin(origin, action, nodeId));
+    }
+
+    private void assertFails(String text, CompletableFuture<?> result) {
+        Throwable cause = Futures.cause(assertThrows(CompletionException.class, () -> await(result)));
+        assertInstanceOf(CorosyncException.class, cause);
+        assertTrue(cause.toString().contains(text), cause.toString());
+    }
+
+    private static SingletonStatus web(Map<String, SingletonStatus> statuses) {
+        return Objects.requireNonNull(statuses.get("web"));
+    }
+
+    private MaintenanceState stored(int nodeId) {
+        return cluster.node(nodeId).storedModes.state();
+    }
+
+    /** Returns for how long web runs nowhere, until it runs on this node. */
+    private long outageMillisUntilOwner(int nodeId) {
+        long outageMillis = 0;
+        for (int millis = 0; !cluster.owners("web").contains(nodeId); millis += 10) {
+            assertTrue(millis < SETTLE_MILLIS, "Node " + nodeId + " has not started web");
+            outageMillis += cluster.owners("web").isEmpty() ? 10 : 0;
+            cluster.advance(10);
+        }
+        return outageMillis;
+    }
+
+    @Test
+    void standbyMovesSingletonsAwayAndItsEndMovesNothingBack() {
+        assertEquals(2, web(request(3, Action.STANDBY, 1)).ownerNodeId());
+        assertOwners(2);
+        assertFalse(cluster.owners("db").contains(1));
+        cluster.advance(500);
+        assertEquals(Map.of(), request(1, Action.UNSTANDBY, 1));
+        cluster.advance(SETTLE_MILLIS);
+        assertOwners(2);
+    }
+
+    @Test
+    void standbyOfAllNodesStopsTheSingletonAndGivesTheRemedy() {
+        request(1, Action.STANDBY, 2);
+        request(1, Action.STANDBY, 3);
+        assertEquals(
+                "All reachable nodes that have it are in standby. Run \"carousel cluster unstandby NODE\" for one of: n1, n2, n3.",
+                web(request(1, Action.STANDBY, 1)).waitReason());
+        assertEquals(3, web(request(1, Action.UNSTANDBY, 3)).ownerNodeId());
+    }
+
+    @Test
+    void plannedMoveKeepsTheInstanceRunningDuringATakeoverDelay() {
+        cluster.node(3).setJoined(false);
+        cluster.advance(SETTLE_MILLIS);
+        var result = cluster.node(1).request(new MaintenanceRequest(Action.MOVE, "web", 2, true));
+        cluster.advance(3000);
+        cluster.node(2).updateBundle();
+        assertTrue(outageMillisUntilOwner(2) <= 200);
+        assertEquals(2, web(await(result)).ownerNodeId());
+    }
+
+    @Test
+    void movedSingletonPrefersItsNodeAfterARestartButDoesNotMoveBack() {
+        assertEquals(3, web(request(2, Action.MOVE, 3)).ownerNodeId());
+        settle(0, 0, 0);
+        settle(1, 1, 1);
+        assertOwners(3);
+        settle(1, 1, 0);
+        settle(1, 1, 1);
+        exit(1, READY);
+        assertOwners(1);
+        request(2, Action.MOVE, 0);
+        assertEquals(MaintenanceState.NONE, stored(3));
+    }
+
+    @Test
+    void movedSingletonLeavesItsNodeAfterACrashLoopAndCanBeMovedThereAgain() {
+        request(1, Action.MOVE, 3);
+        exit(3, new LocalState(Availability.READY, true));
+        assertOwners(1);
+        exit(3, READY);
+        request(1, Action.MOVE, 3);
+        assertOwners(3);
+    }
+
+    @Test
+    void nodeThatWasOffDoesNotStartADisabledSingleton() {
+        settle(0, 1, 1);
+        request(3, Action.DISABLE, 0);
+        assertOwners();
+        settle(0, 0, 0);
+        cluster.partition(1, 1, 0);
+        cluster.node(2).setJoined(false); // its supervisor starts later than the takeover delay ends
+        cluster.advance(MaintenanceReplica.CATCH_UP_MILLIS - 1000);
+        assertEquals(
+                "This node waits for the other nodes' maintenance modes.",
+                web(cluster.node(1).placement().statuses()).waitReason());
+        cluster.node(2).setJoined(true);
+        cluster.advance(SETTLE_MILLIS);
+        assertOwners();
+        assertEquals(Set.of("web"), stored(1).disabled());
+        assertEquals(1, web(request(1, Action.ENABLE, 0)).ownerNodeId());
+    }
+
+    @Test
+    void onlySupervisorOfARingStartsAfterWaitingForOthers() {
+        settle(0, 0, 0);
+        cluster.partition(1, 1, 1);
+        cluster.node(2).setJoined(false);
+        cluster.node(3).setJoined(false);
+        assertTrue(cluster.millisUntilOwner("web", 1) >= MaintenanceReplica.CATCH_UP_MILLIS);
+    }
+
+    @Test
+    void frozenSingletonIsNeitherMovedNorRestarted() {
+        request(2, Action.FREEZE, 0);
+        for (Action action : List.of(Action.STANDBY, Action.DISABLE, Action.MOVE)) {
+            assertFails("web is frozen", begin(2, action, 1));
+        }
+        await(cluster.node(2).request(new MaintenanceRequest(Action.STANDBY, "", 1, true)));
+        cluster.advance(SETTLE_MILLIS);
+        assertOwners(1);
+        exit(1, READY);
+        cluster.advance(SETTLE_MILLIS);
+        assertOwners();
+        assertEquals(2, web(request(1, Action.UNFREEZE, 0)).ownerNodeId());
+    }
+
+    @Test
+    void frozenSingletonStopsWhenItsNodeIsCutOffAndStartsElsewhereOnlyWhenUnfrozen() {
+        request(2, Action.FREEZE, 0);
+        settle(2, 1, 1);
+        assertOwners();
+        assertEquals(2, web(request(3, Action.UNFREEZE, 0)).ownerNodeId());
+        settle(1, 1, 1);
+        assertOwners(2);
+    }
+
+    @Test
+    void unfreezingJustAfterTheOwnerHangsWaitsForItsGuard() {
+        request(2, Action.FREEZE, 0);
+        cluster.node(1).freeze();
+        cluster.partition(1, 1, 1);
+        cluster.advance(SimulatedCluster.LEASE_MILLIS + 100);
+        assertOwners(1);
+        assertEquals(2, web(request(3, Action.UNFREEZE, 0)).ownerNodeId());
+        assertOwners(2);
+    }
+
+    @Test
+    void interruptedRequestOfAMinorityLosesAgainstALaterOne() {
+        cluster.node(1).hasDisk = false;
+        var interrupted = begin(3, Action.STANDBY, 2);
+        settle(1, 1, 2);
+        assertFails("The change may still take effect", interrupted);
+        cluster.node(1).hasDisk = true;
+        cluster.node(1).updateBundle();
+        request(1, Action.UNSTANDBY, 2);
+        settle(1, 1, 1);
+        assertEquals(MaintenanceState.NONE, stored(3));
+    }
+
+    @Test
+    void concurrentRequestsForDifferentModesBothTakeEffect() {
+        var first = begin(1, Action.STANDBY, 3);
+        var second = begin(2, Action.DISABLE, 0);
+        await(first);
+        await(second);
+        assertEquals(new MaintenanceState(Set.of(3), Set.of("web"), Set.of(), Map.of()), stored(3));
+    }
+
+    @Test
+    void rejectsRequestsThatCannotHaveTheirEffect() {
+        assertFails("There is no node with the id 4. The nodes are n1, n2, n3.", begin(1, Action.STANDBY, 4));
+        assertFails(
+                "The singletons are: db, web.",
+                cluster.node(1).request(new MaintenanceRequest(Action.ENABLE, "wbe", 0, false)));
+        exit(2, LocalState.ABSENT);
+        assertFails("n2 (id 2), because it is missing, stopped or failing there", begin(1, Action.MOVE, 2));
+        settle(1, 1, 2);
+        assertFails("not reachable", begin(1, Action.MOVE, 3));
+        assertFails("no quorum", begin(3, Action.DISABLE, 0));
+        settle(1, 1, 1);
+        assertEquals(MaintenanceState.NONE, stored(3));
+        request(1, Action.STANDBY, 3);
+        assertFails("carousel cluster unstandby n3", begin(1, Action.MOVE, 3));
+    }
+
+    @Test
+    void namesRingMembersThatCannotStoreTheChange() {
+        cluster.node(3).setJoined(false);
+        cluster.advance(500);
+        assertFails("their supervisors do not respond: n3", begin(1, Action.DISABLE, 0));
+        assertEquals(MaintenanceState.NONE, stored(1));
+        cluster.node(3).setJoined(true);
+        cluster.node(2).hasDisk = false;
+        assertFails("have not stored the change: n2", begin(1, Action.DISABLE, 0));
+    }
+
+    @Test
+    void oldNodeBlocksRequestsAndGetsNoAcknowledgementForADisabledSingleton() {
+        request(1, Action.DISABLE, 0);
+        long token = 1L << 50;
+        Entry claiming = new Entry(Availability.READY, token, false, 0, false, 0);
+        cluster.node(3).freeze();
+        Placement placement = cluster.node(1).placement();
+        placement.delivered(3, new PlacementReport(token, false, Map.of("web", claiming), Set.of()));
+        assertFails("older release, which has no maintenance modes: n3", begin(1, Action.ENABLE, 0));
+        cluster.advance(500);
+        PlacementReport own = Objects.requireNonNull(placement.view().reports().get(1));
+        assertEquals(token, own.highestToken());
+        assertFalse(own.acknowledged().contains(new Claim(3, token)));
+    }
+
+    @Test
+    void modesOfARemovedNodeOrSingletonDoNotLinger() {
+        request(1, Action.MOVE, 3);
+        request(1, Action.STANDBY, 3);
+        request(1, Action.DISABLE, 0);
+        settle(1, 1, 0);
+        cluster.node(1).placement().configure(new PlacementSettings(1, Set.of(1, 2)));
+        cluster.node(1).exit("web", null);
+        cluster.node(2).exit("web", null);
+        cluster.advance(500);
+        request(2, Action.ENABLE, 0);
+        assertEquals(MaintenanceState.NONE, stored(2));
+    }
+
+    @Test
+    void appendsTheModesToTheReportOfRelease030() throws IOException {
+        MaintenanceModes modes = MaintenanceModes.of(Mode.standby(-1), new Setting(1, 9));
+        PlacementReport report = report(modes);
+        ByteBuffer old = new PlacementReport(9, false, Map.of(), Set.of()).encode();
+        assertEquals(old, report.encode().limit(old.limit()));
+        assertEquals(report, PlacementReport.decode(report.encode()));
+        for (int length = old.limit() + 1; length < report.encode().limit(); length++) {
+            ByteBuffer truncated = report.encode().limit(length);
+            assertThrows(IOException.class, () -> PlacementReport.decode(truncated));
+        }
+        for (MaintenanceModes invalid : List.of(
+                MaintenanceModes.of(Mode.standby(1), new Setting(1, 10)),
+                MaintenanceModes.of(new Mode(Kind.STANDBY, "4294967296"), new Setting(1, 9)),
+                MaintenanceModes.of(new Mode(Kind.FROZEN, "a\nb"), new Setting(1, 9)))) {
+            assertThrows(
+                    IOException.class,
+                    () -> PlacementReport.decode(report(invalid).encode()));
+        }
+    }
+
+    private static PlacementReport report(MaintenanceModes modes) {
+        return new PlacementReport(9, false, Map.of(), Set.of(), new PlacementReport.Modes(modes, true, false, true));
+    }
+
+    @Test
+    void fileKeepsTheModesAndDetectsDamage(@TempDir Path directory) throws IOException {
+        MaintenanceFile file = new MaintenanceFile(directory);
+        assertEquals(MaintenanceModes.NONE, file.read());
+        MaintenanceModes modes = MaintenanceModes.of(new Mode(Kind.PREFERRED, "web"), new Setting(3, 77));
+        file.write(modes).join();
+        assertEquals(modes, file.read());
+        Path path = directory.resolve(".maintenance");
+        byte[] bytes = Files.readAllBytes(path);
+        for (int index = 0; index < bytes.length; index++) {
+            byte[] flipped = bytes.clone();
+            flipped[index] ^= 1;
+            for (byte[] damaged : List.of(flipped, Arrays.copyOf(bytes, index))) {
+                Files.write(path, damaged);
+                assertTrue(
+                        assertThrows(IOException.class, file::read).toString().contains("from another node"));
+            }
+        }
+    }
+}
