@@ -28,11 +28,14 @@ import org.osgi.service.component.annotations.Reference;
         property = {"osgi.command.scope=carousel", "osgi.command.function=cluster"})
 public final class ClusterCommand {
     private final ClusterComponent component;
+    private final MaintenanceCommand maintenance;
     private final StatusCommand status;
 
     @Activate
-    public ClusterCommand(BundleContext bundle, @Reference ClusterComponent component) {
+    public ClusterCommand(
+            BundleContext bundle, @Reference ClusterComponent component, @Reference MaintenanceCommand maintenance) {
         this.component = component;
+        this.maintenance = maintenance;
         status = new StatusCommand(bundle, component);
     }
 
@@ -52,6 +55,8 @@ public final class ClusterCommand {
                     throw new ClusterException("Run \"carousel cluster " + line.subcommand()
                             + "\" outside the node's shell, with all options after it.");
                 case "status" -> status.run(line, output);
+                case "standby", "unstandby", "move", "disable", "enable", "freeze", "unfreeze" ->
+                    output.accept(maintenance.run(line));
                 case "token" -> token(line, output);
                 case "adopt" -> adopt(line, context.caller().user(), output);
                 case "history" -> new HistoryCommands(context).history();

@@ -45,6 +45,15 @@ final class ClusterSyntax {
                   Write the configuration, its history and the cluster key to a file that only root can read.
               cluster restore FILE [NODE=ADDRESSES...] [--json]
                   Rebuild a lost cluster from a backup, beginning with this machine, and print join commands.
+              cluster standby|unstandby [NODE] [--json]
+                  Move singletons and floating addresses off NODE (default: this node) and drain its
+                  backends, or bring it back.
+              cluster move SINGLETON [NODE] [--clear] [--json]
+                  Move a singleton to NODE, which becomes its preferred node.
+              cluster disable|enable SINGLETON [--json]
+                  Stop a singleton on all nodes, or let it run again.
+              cluster freeze|unfreeze SINGLETON [--json]
+                  Neither restart nor move a singleton, or supervise it again.
               cluster adopt [ADDRESS] [TOKEN]
                   Manage a running node of an existing cluster. The first node needs no token.
 
@@ -66,6 +75,7 @@ final class ClusterSyntax {
               --wait                    Wait up to 60 s until all running nodes are current, or fail.
               --check                   Report like a Nagios plugin: exit with 0 (OK), 1 (warning),
                                         2 (critical) or 3 (unknown).
+              --clear                   Forget the preferred node instead.
               --dry-run                 Validate the change and show its effect, but do not make it.
               --overwrite               Replace files that were edited by hand, and keep backups. backup:
                                         replace a FILE that is not a backup.
@@ -80,6 +90,7 @@ final class ClusterSyntax {
               cluster add-link node1=198.51.100.1 node2=198.51.100.2
               cluster apply new.conf --dry-run
               cluster rollback 12
+              cluster standby node2
               cluster remove node3""";
 
     /** The subcommands that need no running node. */
