@@ -36,7 +36,10 @@
         <!-- what ./carousel runs the module's command with -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution><id>class-path</id><phase>package</phase><goals><goal>build-classpath</goal></goals>
-          <configuration><includeScope>runtime</includeScope><outputFile>${project.build.directory}/class-path</outputFile></configuration></execution></executions>
+          <configuration><includeScope>runtime</includeScope><outputFile>${project.build.directory}/class-path</outputFile></configuration></execution>
+          <!-- for cnf/checks/check-kernels -->
+          <execution><id>test-class-path</id><phase>package</phase><goals><goal>build-classpath</goal></goals>
+          <configuration><outputFile>${project.build.directory}/test-class-path</outputFile></configuration></execution></executions>
       </plugin>
     </plugins>
   </build>

@@ -20,6 +20,11 @@ public final class ChainedPlanes implements DataPlane, AutoCloseable {
     /** Loads nothing before the first state. */
     public ChainedPlanes() {}
 
+    /** Returns the plane that runs in the kernel. */
+    public DetachedPlane kernel() {
+        return kernel;
+    }
+
     @Override
     public String name() {
         return kernel.name();

@@ -59,6 +59,12 @@ public final class DetachedPlane implements DataPlane, AutoCloseable {
         }
     }
 
+    /** Returns the loaded program and its tables, or null before the first state. */
+    @Nullable
+    KernelState kernel() {
+        return kernel;
+    }
+
     @Override
     public void close() {
         if (kernel != null) {
