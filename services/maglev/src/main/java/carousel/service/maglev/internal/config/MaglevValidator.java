@@ -20,7 +20,7 @@ public final class MaglevValidator implements SectionValidator {
     private static final Pattern APPLICATION_NAME = Pattern.compile("sam\\.application\\.[0-9]+\\.name");
     private static final Pattern NOTIFY_KEY =
             Pattern.compile("maglev\\.command\\.([^.]+)\\.notify(?:_(?:master|backup|fault|stop|as))?");
-    private static final Pattern COMMAND_KEY = Pattern.compile("maglev\\.command\\.(.+)");
+    private static final Pattern COMMAND_KEY = Pattern.compile("maglev\\.command\\.(.+?)(?:\\.quoted)?");
 
     @Override
     public List<String> validate(ClusterConfiguration configuration) {

@@ -46,6 +46,7 @@ class MaglevValidatorTest {
     void acceptsNamesThatExist() {
         assertEquals(List.of(), validator.validate(file(VALID)));
         assertEquals(List.of(), validator.validate(with("command.web.notify_master", "/bin/true")));
+        assertEquals(List.of(), validator.validate(with("command.alive.quoted", "/bin/true")));
         assertEquals(List.of(), validator.effects(file(VALID), file(VALID)));
     }
 
