@@ -160,7 +160,8 @@ public final class ConfigText {
 
     /** Returns an item's value as a node reads it: in UTF-8 or else in windows-1252, and with all inner blanks. */
     public String exactValue(Item item) {
-        byte[] bytes = LINE_ENDING.matcher(lines.get(item.line())).replaceFirst("").getBytes(ISO_8859_1);
+        byte[] bytes =
+                LINE_ENDING.matcher(lines.get(item.line())).replaceFirst("").getBytes(ISO_8859_1);
         String line = new String(bytes, UTF_8);
         if (!Arrays.equals(bytes, line.getBytes(UTF_8))) {
             line = new String(bytes, Charset.forName("windows-1252"));
