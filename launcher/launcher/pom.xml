@@ -31,6 +31,21 @@
         </execution></executions>
       </plugin>
       <plugin>
+        <!-- An outdated copy from the previous build would hide the new classes from the compiler. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+        <executions><execution><id>stale-copies</id><phase>initialize</phase><goals><goal>run</goal></goals>
+          <configuration>
+            <target>
+              <delete>
+                <fileset dir="${project.build.outputDirectory}" includes="carousel/text/**" erroronmissingdir="false">
+                  <different targetdir="${maven.multiModuleProjectDirectory}/bundles/shared/text/target/classes"/>
+                </fileset>
+              </delete>
+            </target>
+          </configuration>
+        </execution></executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <configuration><archive><addMavenDescriptor>false</addMavenDescriptor><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive></configuration>
       </plugin>
