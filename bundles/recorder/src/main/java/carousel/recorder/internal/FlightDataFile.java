@@ -1,25 +1,34 @@
 package carousel.recorder.internal;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes flight data (blackbox) files in Corosync's format (logging reference 7): a header, the state of libqb's ring
  * buffer, and the buffer. The files have the same names and size as Corosync's, but are sparse.
  */
 final class FlightDataFile {
+    private static final int MAX_FILES = 10;
     private static final String LINK = "fdata";
+    private static final Pattern FILE_NAME = Pattern.compile(LINK + "-\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d-\\d+");
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
     private static final int[] HEADER = {0, 0xCCBBCCBB, 0xBBCCBBCC, 2, 0};
 
@@ -60,7 +69,33 @@ final class FlightDataFile {
         if (recording != null) {
             link(directory, file);
         }
+        deleteOldFiles(directory, file);
         return file;
+    }
+
+    /** Deletes the oldest files beyond the limit, but neither the new file nor the one that the link names. */
+    private static void deleteOldFiles(Path directory, Path newest) {
+        Path link = directory.resolve(LINK);
+        try (Stream<Path> entries = Files.list(directory)) {
+            Path linked =
+                    Files.isSymbolicLink(link) ? Files.readSymbolicLink(link).getFileName() : link;
+            List<Path> surplus = entries.filter(file ->
+                            FILE_NAME.matcher(file.getFileName().toString()).matches())
+                    .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && !file.equals(newest))
+                    .sorted(Comparator.comparing(
+                                    (Path file) -> file.getFileName().equals(linked))
+                            .thenComparingLong(file -> file.toFile().lastModified())
+                            .thenComparing(Comparator.naturalOrder())
+                            .reversed())
+                    .skip(MAX_FILES - 1)
+                    .toList();
+            for (Path file : surplus) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LoggerFactory.getLogger("MAIN")
+                    .warn("Old flight data in {} cannot be deleted: {}", directory, e.toString());
+        }
     }
 
     /**
