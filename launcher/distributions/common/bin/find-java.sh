@@ -92,14 +92,44 @@ selects_collector() {
     return 1
 }
 
+# sets_max_heap OPTIONS: whether these options set the maximum size of the heap.
+sets_max_heap() {
+    case $1 in
+        *-Xmx* | *-XX:MaxHeapSize=*) return 0 ;;
+    esac
+    return 1
+}
+
+# ignore_heap_options NAME...: removes the heap sizes from these variables, for the JVM only. They are meant for other
+# programs, and the JVM does not start if they contradict the sizes on its command line.
+ignore_heap_options() {
+    heap_option='-Xm[nsx]|-XX:((Initial|Min|Max|SoftMax)HeapSize|(Max)?NewSize|OldSize)='
+    for variable in "$@"; do
+        eval "global_options=\${$variable:-}"
+        case $global_options in
+            *-Xm[nsx]* | *HeapSize=* | *NewSize=* | *OldSize=*)
+                global_options=$(printf '%s\n' "$global_options" | sed -E -e ':next' \
+                    -e "s/(^|[[:space:]])[\"']?($heap_option)[0-9]+[kKmMgGtT]?[\"']?([[:space:]]|\$)/ /" -e 't next')
+                export_for_java "$variable" "$global_options"
+                case $global_options in
+                    *[![:space:]]*) ;;
+                    *) unset "$variable" ;;
+                esac
+                ;;
+        esac
+    done
+}
+
 # Ends the script named in $1 when there is no Java. Otherwise prepares the locale, and sets JAVA_GC to the option that
-# gives a short-lived tool the small collector, unless the environment has selected one.
+# gives a short-lived tool the small collector, unless the environment has selected one. A tool also ignores the heap
+# sizes in the environment.
 require_java() {
     if ! find_java java; then
         echo "$1: no Java $MINIMUM_JAVA or newer was found; install one (Debian: apt-get install openjdk-17-jre-headless) or set JAVA_HOME." >&2
         exit 127
     fi
     use_utf8_locale
+    [ "$1" = carousel-node ] || ignore_heap_options JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
     JAVA_GC=-XX:+UseSerialGC
     # shellcheck disable=SC2034 # for the sourcing script
     if selects_collector ''; then
