@@ -150,8 +150,11 @@ final class EngineServiceContext implements ServiceContext, NodeControl {
 
     @Override
     public void exit(int status) {
-        node.abandon();
-        owner.exit(status);
+        try {
+            node.abandon();
+        } finally {
+            owner.exit(status);
+        }
     }
 
     @Override

@@ -9,6 +9,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.node.RingDatagram;
+import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.TotemFactory;
@@ -141,7 +142,9 @@ public final class NodeComponent implements Node {
         return lifecycle
                 .query(NodeEngine::reloadLocally)
                 .thenCompose(reload -> reload)
-                .whenCompleteAsync((plan, failure) -> {}) // The caller's continuations must not run on the event loop.
+                .whenCompleteAsync(
+                        (plan, failure) -> {},
+                        ThreadPools.shared()) // The caller's continuations must not run on the event loop.
                 .thenAccept(plan -> plan.next().warnings().forEach(LOG::warn));
     }
 
@@ -169,7 +172,7 @@ public final class NodeComponent implements Node {
     public CompletableFuture<List<RingDatagram>> membershipDatagrams() {
         return lifecycle
                 .query(node -> node.ring().trace().snapshot(Instant.now()))
-                .thenApplyAsync(MembershipTrace.Snapshot::describe);
+                .thenApplyAsync(MembershipTrace.Snapshot::describe, ThreadPools.shared());
     }
 
     @Override

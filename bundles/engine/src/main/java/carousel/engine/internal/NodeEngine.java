@@ -15,7 +15,6 @@ import carousel.api.loop.EventLoop;
 import carousel.api.node.NodeStatus;
 import carousel.api.service.ClusterService;
 import carousel.api.service.GroupService;
-import carousel.api.service.NodeFailureListener;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.Lease;
 import carousel.api.totem.LeaseListener;
@@ -71,6 +70,9 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
 
         /** Signals that all services are synchronised with the ring. */
         void synchronised();
+
+        /** Signals a fatal error before any service is called, because such a call may never return. */
+        default void failing(Throwable cause) {}
 
         /** Signals that the node has stopped after a fatal error. */
         void failed(Throwable cause);
@@ -344,23 +346,18 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     public void failed(Throwable cause) {
         if (!stopped) {
             stopped = true;
-            reportFailure();
-            detachServices();
-            close();
-            owner.failed(cause);
+            try {
+                owner.failing(cause);
+                services.nodeFailed(); // before they are detached, so that the watchdog stays armed
+                detachServices();
+                close();
+            } finally {
+                owner.failed(cause);
+            }
         } else if (whenLeft != null) {
             LOG.warn("The node could not leave the ring cleanly: {}", cause.toString());
             left();
         }
-    }
-
-    /** Reports the node's failure to the services before they are detached, so that the watchdog stays armed. */
-    private void reportFailure() {
-        services.each(service -> {
-            if (service instanceof NodeFailureListener listener) {
-                listener.nodeFailed();
-            }
-        });
     }
 
     /** Returns whether the synchronisation is complete, so that services may send. */
@@ -424,7 +421,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     void abandon() {
         if (!stopped) {
             stopped = true;
-            reportFailure();
+            services.nodeFailed();
             totem.close();
             close();
         }

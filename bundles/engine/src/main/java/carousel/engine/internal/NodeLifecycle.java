@@ -14,7 +14,7 @@ import carousel.api.knet.KnetFactory;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.ExitStatus;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import carousel.api.totem.TotemFactory;
 import carousel.engine.internal.process.ProcessExit;
@@ -167,7 +167,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         } catch (IOException e) {
             LOG.error("{}", e.getMessage());
             terminate(ExitStatus.STATE_DIRECTORY);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.error("The node cannot start: {}", e.getMessage(), e);
             stop(() -> {}); // the node may be partly started, or its creation may still be queued on the loop
             terminate(ExitStatus.FATAL);
@@ -212,7 +212,8 @@ final class NodeLifecycle implements NodeEngine.Owner {
                     "The node waits until its own host name has an address: {}",
                     String.valueOf(problem.getMessage()).replace("\n", "; "));
         }
-        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, task -> DaemonThreads.start("carousel-start", task))
+        CompletableFuture.delayedExecutor(
+                        1, TimeUnit.SECONDS, task -> ThreadPools.startWhenPossible("carousel-start", task))
                 .execute(() -> {
                     if (state.get() == State.STARTING) {
                         start(file, first);
@@ -362,7 +363,9 @@ final class NodeLifecycle implements NodeEngine.Owner {
      */
     private void ready() {
         Futures.logFailure(
-                CompletableFuture.runAsync(registration::publishReady), LOG, "Publishing that the node is ready");
+                CompletableFuture.runAsync(registration::publishReady, ThreadPools.shared()),
+                LOG,
+                "Publishing that the node is ready");
     }
 
     /** Runs a query against the running node on the event loop. */
@@ -378,7 +381,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
                                 return query.apply(running);
                             },
                             loop)
-                    .thenApplyAsync(Function.identity());
+                    .thenApplyAsync(Function.identity(), ThreadPools.shared());
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(notRunning());
         }
@@ -430,24 +433,42 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     @Override
     public void exit(int status) {
-        closed();
-        terminate(status);
+        try {
+            process.exitAtDeadline(status);
+            closed();
+        } finally {
+            terminate(status);
+        }
+    }
+
+    @Override
+    public void failing(Throwable cause) {
+        state.set(State.ENDED);
+        process.exitAtDeadline(exitStatus(cause));
     }
 
     @Override
     public void failed(Throwable cause) {
-        boolean isDiskAtFault = cause instanceof IOException;
-        if (isDiskAtFault) {
-            LOG.error("The node stopped: {}", cause.getMessage()); // a stack trace would not help with a disk error
-        } else {
-            LOG.error("The node stopped: {}", cause.getMessage(), cause);
+        try {
+            boolean isDiskAtFault = cause instanceof IOException;
+            if (isDiskAtFault) {
+                // A stack trace would not help with a disk error.
+                LOG.error("The node stopped: {}", cause.getMessage());
+            } else {
+                LOG.error("The node stopped: {}", cause.getMessage(), cause);
+            }
+            closed();
+            Path directory = stateDirectory;
+            if (!isDiskAtFault && directory != null) {
+                environment.writeFlightData(directory);
+            }
+        } finally {
+            terminate(exitStatus(cause));
         }
-        closed();
-        Path directory = stateDirectory;
-        if (!isDiskAtFault && directory != null) {
-            environment.writeFlightData(directory);
-        }
-        terminate(isDiskAtFault ? ExitStatus.RING_ID : ExitStatus.FATAL);
+    }
+
+    private static int exitStatus(Throwable cause) {
+        return cause instanceof IOException ? ExitStatus.RING_ID : ExitStatus.FATAL;
     }
 
     /** Records that the engine has stopped by itself, so that no further call is passed to it. */

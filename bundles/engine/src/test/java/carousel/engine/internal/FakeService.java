@@ -24,6 +24,9 @@ public final class FakeService implements GroupService {
 
     public @Nullable String fails;
 
+    @Nullable
+    Error error;
+
     boolean sendsOnDetach;
     boolean unwanted;
     boolean skipsSynchronisation;
@@ -37,6 +40,9 @@ public final class FakeService implements GroupService {
     private void record(String what) {
         log.add(name + " " + what);
         if (what.equals(fails)) {
+            if (error != null) {
+                throw error;
+            }
             throw new IllegalStateException("as the test wants");
         }
     }

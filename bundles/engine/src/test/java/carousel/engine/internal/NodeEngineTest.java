@@ -444,6 +444,30 @@ class NodeEngineTest {
     }
 
     @Test
+    void failedRingReachesItsOwnerWhateverAServiceThrows() {
+        running();
+        node.attach(new FakeService(3, "three", log));
+        log.clear();
+        two.fails = "detach";
+        two.error = new OutOfMemoryError("Java heap space");
+        IllegalStateException cause = new IllegalStateException("broken");
+        node.failed(cause);
+        assertEquals(List.of("two detach", "three detach", "knet close"), log);
+        assertEquals(List.of(cause), failures);
+    }
+
+    @Test
+    void aDeniedThreadFailsOnlyItsCallButExhaustedMemoryIsFatal() {
+        running();
+        two.fails = "deliver";
+        two.error = new OutOfMemoryError("unable to create native thread: possibly out of memory");
+        node.delivered(MessageGroup.EXECUTIVE, 1, message(2));
+        assertEquals(List.of("two deliver"), log);
+        two.error = new OutOfMemoryError("Java heap space");
+        assertThrows(OutOfMemoryError.class, () -> node.delivered(MessageGroup.EXECUTIVE, 1, message(2)));
+    }
+
+    @Test
     void stopCompletesWhenRingFailsWhileLeaving() {
         running();
         totem.leavesAtOnce = false;

@@ -104,18 +104,9 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         this.epoll = epoll;
         this.loadAwareNanos = loadAwareNanos;
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        group = new LoopGroup(NodeEventLoop::newThread, handlers);
+        group = new LoopGroup(loop -> newThread(loop, exit), handlers);
         netty = group.next();
         livenessProbe = new LoopLivenessProbe(netty, loadAwareNanos);
-        group.terminationFuture().addListener(terminated -> {
-            if (!closing) {
-                LOGGER.error("The event loop has died.");
-                if (exit != null) {
-                    LOGGER.error("Corosync Cluster Engine exiting with status {} at NodeEventLoop.", FATAL_STATUS);
-                    exit.accept(FATAL_STATUS);
-                }
-            }
-        });
     }
 
     /** Creates a loop on NIO, even if epoll is available. */
@@ -212,8 +203,32 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         }
     }
 
-    private static Thread newThread(Runnable loop) {
-        Thread thread = new FastThreadLocalThread(loop, THREAD_NAME);
+    /** Runs on the loop's own thread. Netty would need a new thread to call a listener of its termination future. */
+    private void terminated(@Nullable IntConsumer exit) {
+        if (closing) {
+            return;
+        }
+        try {
+            LOGGER.error("The event loop has died.");
+            if (exit != null) {
+                LOGGER.error("Corosync Cluster Engine exiting with status {} at NodeEventLoop.", FATAL_STATUS);
+            }
+        } finally {
+            if (exit != null) {
+                exit.accept(FATAL_STATUS);
+            }
+        }
+    }
+
+    private Thread newThread(Runnable loop, @Nullable IntConsumer exit) {
+        Runnable watched = () -> {
+            try {
+                loop.run();
+            } finally {
+                terminated(exit);
+            }
+        };
+        Thread thread = new FastThreadLocalThread(watched, THREAD_NAME);
         thread.setDaemon(true);
         return thread;
     }

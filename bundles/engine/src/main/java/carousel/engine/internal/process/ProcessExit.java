@@ -3,6 +3,9 @@ package carousel.engine.internal.process;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.log.Priority;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,7 +15,12 @@ import org.slf4j.LoggerFactory;
 public final class ProcessExit {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
+    /** Far longer than the services need to stop and the flight data need to be written. */
+    private static final long DEADLINE_SECONDS = 15;
+
     private final @Nullable IntConsumer exit;
+    private final Executor atDeadline;
+    private volatile boolean hasExited;
 
     /**
      * Creates an instance.
@@ -20,7 +28,12 @@ public final class ProcessExit {
      * @param exit exits the process with the given status; null if the node must not exit the process
      */
     public ProcessExit(@Nullable IntConsumer exit) {
+        this(exit, CompletableFuture.delayedExecutor(DEADLINE_SECONDS, TimeUnit.SECONDS, Runnable::run));
+    }
+
+    ProcessExit(@Nullable IntConsumer exit, Executor atDeadline) {
         this.exit = exit;
+        this.atDeadline = atDeadline;
     }
 
     /** Requests a clean shutdown while the node is still running. */
@@ -39,6 +52,15 @@ public final class ProcessExit {
                                 .findFirst()
                                 .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
                                 .orElse("an unknown place")));
+    }
+
+    /** Exits after a deadline, unless {@link #exit} has been called by then. The steps that lead to it may block. */
+    public void exitAtDeadline(int status) {
+        atDeadline.execute(() -> {
+            if (!hasExited) {
+                exit(status, "the deadline for stopping the services");
+            }
+        });
     }
 
     /** Logs the problems of a rejected configuration and exits. */
@@ -61,9 +83,13 @@ public final class ProcessExit {
     }
 
     private void exit(int status, String location) {
-        LOG.error("Corosync Cluster Engine exiting with status {} at {}.", status, location);
-        if (exit != null) {
-            exit.accept(status);
+        hasExited = true;
+        try {
+            LOG.error("Corosync Cluster Engine exiting with status {} at {}.", status, location);
+        } finally {
+            if (exit != null) {
+                exit.accept(status);
+            }
         }
     }
 }

@@ -1,12 +1,12 @@
 package carousel.engine.internal.reload;
 
 import carousel.api.loop.EventLoop;
+import carousel.api.process.ThreadPools;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -49,23 +49,13 @@ public final class FileOperations {
 
     /** Creates an instance whose worker thread exits when it is idle. */
     public FileOperations(EventLoop loop, LongSupplier toleratedPauseMillis) {
-        this(
-                loop,
-                new ThreadPoolExecutor(
-                        0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), FileOperations::newThread),
-                toleratedPauseMillis);
+        this(loop, ThreadPools.upTo(1, "carousel-files", Duration.ofSeconds(IDLE_SECONDS)), toleratedPauseMillis);
     }
 
     FileOperations(EventLoop loop, Executor thread, LongSupplier toleratedPauseMillis) {
         this.loop = loop;
         this.thread = thread;
         this.toleratedPauseMillis = toleratedPauseMillis;
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "carousel-files");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /**

@@ -1,6 +1,7 @@
 package carousel.engine.internal.ring;
 
 import carousel.api.os.FileErrors;
+import carousel.api.process.ThreadPools;
 import carousel.api.totem.RingStore;
 import carousel.text.file.AtomicFiles;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -72,11 +72,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     }
 
     static ExecutorService newWriter() {
-        return Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "carousel-ring-id");
-            thread.setDaemon(true);
-            return thread;
-        });
+        return ThreadPools.single("carousel-ring-id");
     }
 
     RingIdFile(

@@ -2,10 +2,12 @@ package carousel.engine.internal.service;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.log.Priority;
+import carousel.api.process.ThreadStartException;
 import carousel.api.service.BuiltInServiceIds;
 import carousel.api.service.ClusterService;
 import carousel.api.service.GroupService;
 import carousel.api.service.LocalService;
+import carousel.api.service.NodeFailureListener;
 import carousel.api.service.RequestHeader;
 import carousel.api.service.ServiceContext;
 import carousel.api.service.ServiceTraffic;
@@ -166,7 +168,7 @@ public final class ServiceTable {
     }
 
     private static void unload(ClusterService service) {
-        guarded(service, ClusterService::detach);
+        guardedAgainstAll(service, ClusterService::detach);
         LOG.info(Priority.NOTICE, "Service engine unloaded: {}", service.description());
     }
 
@@ -190,7 +192,8 @@ public final class ServiceTable {
         receiver.counts.received(RequestHeader.function(id));
         try {
             service.deliver(RequestHeader.function(id), senderNodeId, message);
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | Error e) {
+            rethrowIfFatal(e);
             LOG.error(
                     "Service {} failed to handle a message of type {} from node {}",
                     service.name(),
@@ -260,9 +263,34 @@ public final class ServiceTable {
         try {
             call.accept(service);
             return true;
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | Error e) {
+            rethrowIfFatal(e);
             LOG.error("Service {} failed", service.name(), e);
             return false;
+        }
+    }
+
+    /** Tells the services that the node has failed. No failure of one service keeps the others from being told. */
+    public void nodeFailed() {
+        for (ClusterService service : services.values()) {
+            if (service instanceof NodeFailureListener listener) {
+                guardedAgainstAll(service, unused -> listener.nodeFailed());
+            }
+        }
+    }
+
+    private static void guardedAgainstAll(ClusterService service, Consumer<ClusterService> call) {
+        try {
+            guarded(service, call);
+        } catch (OutOfMemoryError e) {
+            LOG.error("Service {} failed", service.name(), e);
+        }
+    }
+
+    /** Exhausted memory stops the node. A thread that cannot be started fails only the call that needed it. */
+    private static void rethrowIfFatal(Throwable failure) {
+        if (failure instanceof OutOfMemoryError error && !ThreadStartException.matches(error)) {
+            throw error;
         }
     }
 }

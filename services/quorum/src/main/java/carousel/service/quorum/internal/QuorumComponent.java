@@ -4,6 +4,7 @@ import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
+import carousel.api.process.ThreadPools;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumDevice;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -72,7 +72,7 @@ public final class QuorumComponent implements Quorum, Votequorum {
 
     /** Creates the component outside OSGi. The caller attaches its {@link #services} to a node. */
     public QuorumComponent() {
-        this(ForkJoinPool.commonPool());
+        this(ThreadPools.shared());
     }
 
     /** Creates the component outside OSGi, with the executor that calls listeners and completes futures. */
@@ -112,7 +112,7 @@ public final class QuorumComponent implements Quorum, Votequorum {
         CmapTrack track = map.track(
                 CANCEL_WAIT_FOR_ALL,
                 Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.MODIFY),
-                ForkJoinPool.commonPool(),
+                ThreadPools.shared(),
                 event -> cancelKeySet(map, event));
         cancelKeys.put(map, track);
     }

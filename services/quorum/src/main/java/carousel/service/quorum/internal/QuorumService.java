@@ -10,6 +10,7 @@ import carousel.api.quorum.QuorumState;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.GroupService;
 import carousel.api.service.NodeControl;
+import carousel.api.service.NodeFailureListener;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.Lease;
 import carousel.api.totem.LeaseListener;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * provider every partition is quorate (services reference 3). The only messages sent are those of {@link Ykd}.
  * In a ring that uses a lease, the node is quorate only while its lease covers the provider's decision.
  */
-final class QuorumService extends AbstractClusterService implements GroupService, LeaseListener {
+final class QuorumService extends AbstractClusterService implements NodeFailureListener, GroupService, LeaseListener {
     private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
     private static final int SERVICE_ID = 3;
 
@@ -189,6 +190,18 @@ final class QuorumService extends AbstractClusterService implements GroupService
     private void reportVotes(ClusterConfiguration configuration) {
         if (node != null && (!provided || ykd != null)) {
             node.reportVotes(ReportedVotes.withoutCount(configuration));
+        }
+    }
+
+    /** A node that was killed stops without detaching its services, and must not remain quorate. */
+    @Override
+    public void nodeFailed() {
+        decision = QuorumState.UNDECIDED;
+        lease.detach();
+        synchronized (listeners) {
+            if (!state.equals(QuorumState.UNDECIDED)) {
+                publish(QuorumState.UNDECIDED);
+            }
         }
     }
 

@@ -1,6 +1,6 @@
 package carousel.service.quorum.internal;
 
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.text.concurrent.SerialExecutor;
 import carousel.text.file.AtomicFiles;
 import java.io.IOException;
@@ -30,9 +30,9 @@ final class TrackingFile {
         writes = new SerialExecutor(threads, failure -> LOG.warn("Writing {} failed", file, failure));
     }
 
-    /** Runs the writes on their own thread. In the common pool, a stalled disk would delay the quorum listeners. */
+    /** Runs the writes on their own thread. In the shared executor, a stalled disk would delay the quorum listeners. */
     static void runOnNewThread(Runnable write) {
-        DaemonThreads.start("carousel-ev-tracking", write);
+        ThreadPools.startWhenPossible("carousel-ev-tracking", write);
     }
 
     /** Returns the stored number, or 0 if the file is missing or unusable. */

@@ -100,6 +100,14 @@ class QuorumServiceTest {
     }
 
     @Test
+    void losesQuorumWhenNodeIsKilled() {
+        VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
+        assertEquals(true, cluster.node(1).quorum.state().quorate());
+        cluster.node(1).quorum.nodeFailed();
+        assertEquals(QuorumState.UNDECIDED, cluster.node(1).quorum.state());
+    }
+
+    @Test
     void removedListenerGetsNoCallbacks() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
         cluster.node(1).quorum.addListener(listener);

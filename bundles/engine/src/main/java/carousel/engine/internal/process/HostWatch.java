@@ -1,0 +1,67 @@
+package carousel.engine.internal.process;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
+import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
+import carousel.text.log.Futures;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Looks for {@link HostProblems} periodically and on request, on a thread that may wait for the disk. */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
+public final class HostWatch implements ProblemSource {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final long INTERVAL_SECONDS = 10;
+    private static final long DISK_TIMEOUT_MILLIS = 500;
+
+    private final ScheduledExecutorService thread = ThreadPools.timer("carousel-host");
+    private final Runnable releaseSharedThread = ThreadPools.reserveSharedThread();
+    private final HostProblems host;
+    private volatile List<Problem> latest = List.of();
+
+    /** @param replacedFiles the launcher's service; null in an embedded node and in Karaf */
+    @Activate
+    public HostWatch(
+            @Reference(target = "(carousel.replaced=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
+                    Supplier<Map<String, String>> replacedFiles) {
+        host = new HostProblems(
+                replacedFiles == null ? Map::of : replacedFiles,
+                DaemonThreads::failedStarts,
+                System::nanoTime,
+                LOG::warn);
+        Runnable check = Futures.loggingFailure(LOG, "Checking the host", this::check);
+        Futures.ignore(thread.scheduleWithFixedDelay(check, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS));
+    }
+
+    @Deactivate
+    void deactivate() {
+        thread.shutdownNow();
+        releaseSharedThread.run();
+    }
+
+    private List<Problem> check() {
+        latest = host.check();
+        return latest;
+    }
+
+    @Override
+    public CompletionStage<List<Problem>> problems() {
+        return CompletableFuture.supplyAsync(this::check, thread)
+                .completeOnTimeout(latest, DISK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+}
