@@ -3,7 +3,7 @@ package carousel.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.api.os.JvmResolver;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -45,7 +44,7 @@ final class ListExchange implements AutoCloseable {
     private final String cluster;
     private final int port;
     private final ListFrames frames;
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("carousel-lists"));
+    private final ExecutorService threads = ThreadPools.cached("carousel-lists");
 
     /** The client's address for each request in progress. Guarded by itself. */
     private final List<InetAddress> requests = new ArrayList<>();

@@ -1,5 +1,6 @@
 package carousel.embedded;
 
+import carousel.api.process.ThreadPools;
 import carousel.framework.LoopbackNetwork;
 import java.io.IOException;
 import java.time.Duration;
@@ -7,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
@@ -50,7 +50,7 @@ public final class LoopbackCluster implements AutoCloseable {
         String[] addresses = IntStream.rangeClosed(1, size)
                 .mapToObj(id -> network.address(id, 0).getHostAddress())
                 .toArray(String[]::new);
-        ExecutorService starters = Executors.newCachedThreadPool();
+        ExecutorService starters = ThreadPools.cached("carousel-start");
         try {
             List<Future<ClusterNode>> starts = new ArrayList<>();
             for (String address : addresses) {

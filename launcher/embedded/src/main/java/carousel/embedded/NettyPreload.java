@@ -1,5 +1,6 @@
 package carousel.embedded;
 
+import carousel.api.process.DaemonThreads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.framework.BundleEvent;
@@ -25,7 +26,7 @@ final class NettyPreload implements SynchronousBundleListener {
             "io.netty.channel.ChannelOutboundBuffer");
 
     private static final CompletableFuture<Void> DONE =
-            CompletableFuture.runAsync(NettyPreload::load, task -> new Thread(task, "carousel-preload").start());
+            CompletableFuture.runAsync(NettyPreload::load, task -> DaemonThreads.start("carousel-preload", task));
 
     /**
      * Checks Netty's version first, because a bundle would report a missing class only in the log.

@@ -8,7 +8,7 @@ import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.node.Node;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.api.totem.RingId;
 import carousel.framework.ConfigurationText.Member;
 import carousel.text.group.RejoiningSession;
@@ -60,8 +60,7 @@ final class RingMembers implements AutoCloseable {
     private final NodeFiles files;
     private final ListExchange exchange;
     private final Duration timeout;
-    private final ScheduledThreadPoolExecutor worker =
-            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("carousel-members"));
+    private final ScheduledThreadPoolExecutor worker = ThreadPools.timer("carousel-members");
 
     /** The futures that {@link #close} must fail. */
     private final Set<CompletableFuture<Void>> pending = ConcurrentHashMap.newKeySet();

@@ -10,7 +10,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * service.
  *
  * <p>All methods are thread-safe and do not block. Futures that are not complete on return are completed on a thread of
- * the JVM's common pool. They fail with a {@link carousel.api.CorosyncException}:
+ * the shared executor. They fail with a {@link carousel.api.CorosyncException}:
  *
  * <ul>
  *   <li>LIBRARY: the node is not running, or stops before the request completes

@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface ShutdownListener {
     /**
-     * Decides whether this node may shut down. Called on a thread of the JVM's common pool. If the method throws or its
+     * Decides whether this node may shut down. Called on a thread of the shared executor. If the method throws or its
      * result fails, the listener counts as having agreed.
      *
      * @param mode {@link ShutdownMode#REQUEST}, or {@link ShutdownMode#REGARDLESS} if a veto will be ignored

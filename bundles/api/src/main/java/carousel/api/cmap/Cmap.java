@@ -14,7 +14,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * can change. If the node cannot apply the change, the key keeps its value.
  *
  * <p>All methods are thread-safe and do not block. Futures that are not complete on return are completed on a thread of
- * the JVM's common pool. They fail with a {@link carousel.api.CorosyncException}:
+ * the shared executor. They fail with a {@link carousel.api.CorosyncException}:
  *
  * <ul>
  *   <li>NAME_TOO_LONG: the key violates the naming rules of {@link Icmap}
@@ -72,7 +72,7 @@ public interface Cmap {
      * Watches a key until the returned handle is closed. Counters are polled every 1.5 seconds.
      *
      * @param kinds the kinds of change to report
-     * @param listener called on a thread of the JVM's common pool
+     * @param listener called on a thread of the shared executor
      * @throws carousel.api.CorosyncException LIBRARY if the node is not running
      */
     CmapTrack track(CmapMap map, String key, Set<CmapEvent.Kind> kinds, CmapListener listener);
@@ -83,7 +83,7 @@ public interface Cmap {
      *
      * @param prefix the prefix, or the empty string for all keys
      * @param kinds the kinds of change to report
-     * @param listener called on a thread of the JVM's common pool
+     * @param listener called on a thread of the shared executor
      * @throws carousel.api.CorosyncException LIBRARY if the node is not running; NOT_SUPPORTED for the statistics map
      *     unless {@code kinds} contains both ADD and DELETE
      */

@@ -10,7 +10,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * Provides closed process groups (services reference 2). All members of a group in the same partition receive the same
  * messages and membership changes in the same order. The cpg bundle registers this service.
  *
- * <p>All methods are thread-safe and do not block. Futures are completed on a thread of the JVM's common pool.
+ * <p>All methods are thread-safe and do not block. Futures are completed on a thread of the shared executor.
  *
  * <p>Instead of calling {@link #join}, a bundle can register a {@link GroupListener} as a service with the property
  * {@link #GROUP_PROPERTY}. The listener is a member of the group for as long as it is registered.

@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * #cancelFragments} are thread-safe. No method blocks, and all may be called from the session's listener.
  *
  * <p>A session survives a restart of the node within the same JVM, and rejoins its group automatically. Futures are
- * completed on a thread of the JVM's common pool, in no particular order.
+ * completed on a thread of the shared executor, in no particular order.
  */
 @ProviderType
 public interface CpgSession extends AutoCloseable {
@@ -45,10 +45,10 @@ public interface CpgSession extends AutoCloseable {
 
     /**
      * Sends a message like {@link #multicast(ByteBuffer)}, but reports only a failure. A successful send does not use
-     * the common pool, so its memory is freed even while other code occupies that pool.
+     * the shared executor, so its memory is freed even while other code occupies that pool.
      *
      * @param message the payload between position and limit. It is not copied, so never modify it afterwards
-     * @param onFailure receives the exception, on the calling thread or a thread of the common pool
+     * @param onFailure receives the exception, on the calling thread or a thread of the shared executor
      */
     default void send(ByteBuffer message, Consumer<Throwable> onFailure) {
         var unused = multicast(message).exceptionally(failure -> {

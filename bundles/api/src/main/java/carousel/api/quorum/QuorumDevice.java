@@ -9,7 +9,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * device is an arbiter outside the cluster that contributes votes. Each node can register one device, and all nodes
  * must use the same name. A name has 1 to {@value #MAX_NAME_BYTES} UTF-8 bytes and contains no NUL.
  *
- * <p>All methods are thread-safe and do not block. Futures are completed on a thread of the JVM's common pool. They
+ * <p>All methods are thread-safe and do not block. Futures are completed on a thread of the shared executor. They
  * fail with a {@link carousel.api.CorosyncException}:
  *
  * <ul>

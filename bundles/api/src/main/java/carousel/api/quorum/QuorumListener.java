@@ -6,7 +6,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * Receives quorum and membership changes (quorum_overview(3), notification model 1). Register it as a service or pass
  * it to {@link Quorum#track}. The first callbacks report the current state.
  *
- * <p>Callbacks run in order on threads of the JVM's common pool, and never concurrently. An exception from a callback
+ * <p>Callbacks run in order on threads of the shared executor, and never concurrently. An exception from a callback
  * is logged and does not remove the listener.
  */
 @ConsumerType

@@ -10,7 +10,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * Reads and changes the votes of the cluster (votequorum(5), votequorum_overview(3), services reference 4). The quorum
  * bundle registers this service.
  *
- * <p>All methods are thread-safe and do not block. Futures are completed on a thread of the JVM's common pool. They
+ * <p>All methods are thread-safe and do not block. Futures are completed on a thread of the shared executor. They
  * fail with a {@link carousel.api.CorosyncException}: LIBRARY if the node is not running or votequorum is not its
  * {@code quorum.provider}, and TRY_AGAIN if too many requests are already queued for the ring.
  */

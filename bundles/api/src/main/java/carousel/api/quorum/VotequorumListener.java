@@ -6,7 +6,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Receives changes of votes and quorum (votequorum_trackstart(3)). The first callbacks report the current state.
- * Callbacks run in order on threads of the JVM's common pool, and never concurrently.
+ * Callbacks run in order on threads of the shared executor, and never concurrently.
  */
 @ConsumerType
 public interface VotequorumListener {

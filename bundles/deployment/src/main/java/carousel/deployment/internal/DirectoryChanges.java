@@ -4,6 +4,7 @@ import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 
+import carousel.api.process.ThreadPools;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.FileSystems;
@@ -43,9 +44,7 @@ final class DirectoryChanges implements AutoCloseable {
         this.roots = roots;
         this.listener = listener;
         service = FileSystems.getDefault().newWatchService();
-        Thread thread = new Thread(this::receive, "carousel-directories");
-        thread.setDaemon(true);
-        thread.start();
+        ThreadPools.startWhenPossible("carousel-directories", this::receive);
     }
 
     /**

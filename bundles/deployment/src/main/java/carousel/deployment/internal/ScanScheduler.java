@@ -1,6 +1,7 @@
 package carousel.deployment.internal;
 
 import carousel.api.os.FileErrors;
+import carousel.api.process.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +34,7 @@ final class ScanScheduler implements AutoCloseable {
     private final BooleanSupplier scan;
     private final MountTable mounts;
     private final Semaphore requests = new Semaphore(0);
-    private final Thread thread = new Thread(this::run, "carousel-deployment");
+    private final Thread thread = DaemonThreads.create("carousel-deployment", this::run);
 
     /** Null while the directories are polled. Only {@link #thread} uses this and the following fields. */
     private @Nullable DirectoryChanges changes;
@@ -51,7 +52,6 @@ final class ScanScheduler implements AutoCloseable {
         this.intervalMillis = intervalMillis;
         this.scan = scan;
         this.mounts = mounts;
-        thread.setDaemon(true);
         thread.start();
     }
 

@@ -1,9 +1,9 @@
 package carousel.deployment.internal;
 
+import carousel.api.process.ThreadPools;
 import carousel.text.log.Futures;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -115,11 +115,7 @@ public final class StartWatch implements SynchronousBundleListener {
 
     private synchronized void startPolling() {
         if (timer == null) {
-            timer = Executors.newSingleThreadScheduledExecutor(task -> {
-                Thread thread = new Thread(task, "carousel-start-watch");
-                thread.setDaemon(true);
-                return thread;
-            });
+            timer = ThreadPools.timer("carousel-start-watch");
             Runnable task = Futures.loggingFailure(LOGGER, "Checking bundle starts", this::interruptTimedOutStarts);
             Futures.ignore(timer.scheduleWithFixedDelay(task, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS));
         }

@@ -1,5 +1,6 @@
 package carousel.deployment.internal;
 
+import carousel.api.process.ThreadPools;
 import carousel.text.log.Futures;
 import java.io.File;
 import java.util.List;
@@ -34,11 +35,7 @@ public final class UnreadSettings {
 
     private final BundleContext context;
     private final ServiceComponentRuntime components;
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "carousel-unread-settings");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor timer = ThreadPools.timer("carousel-unread-settings");
 
     @Activate
     public UnreadSettings(BundleContext context, @Reference ServiceComponentRuntime components) {

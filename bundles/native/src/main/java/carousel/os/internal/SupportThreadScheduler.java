@@ -1,5 +1,6 @@
 package carousel.os.internal;
 
+import carousel.api.process.DaemonThreads;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -32,10 +33,7 @@ final class SupportThreadScheduler implements AutoCloseable {
     /** Starts a thread that runs the task as soon as all earlier instances have stopped. Logs a failure of the task. */
     static SupportThreadScheduler start(Task task) {
         List<Thread> earlier = runningInstances();
-        Thread thread = new Thread(() -> runAfter(earlier, task), THREAD_NAME);
-        thread.setDaemon(true);
-        thread.start();
-        return new SupportThreadScheduler(thread);
+        return new SupportThreadScheduler(DaemonThreads.start(THREAD_NAME, () -> runAfter(earlier, task)));
     }
 
     /** Avoids {@link Thread#getAllStackTraces}, which would stop the event loop at a safepoint. */

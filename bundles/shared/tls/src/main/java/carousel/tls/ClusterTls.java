@@ -1,5 +1,6 @@
 package carousel.tls;
 
+import carousel.api.process.ThreadPools;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
@@ -8,7 +9,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -84,13 +84,13 @@ public final class ClusterTls {
     }
 
     /**
-     * Creates the TLS handler for one connection. The expensive parts of the handshake run on the common pool. The
+     * Creates the TLS handler for one connection. The expensive parts of the handshake run on the shared executor. The
      * handshake has no timeout, so the caller must enforce one.
      *
      * @param isClient whether this end opens the connection
      */
     public SslHandler newHandler(boolean isClient) {
-        return newHandler(context, isClient, ForkJoinPool.commonPool());
+        return newHandler(context, isClient, ThreadPools.shared());
     }
 
     private static SslHandler newHandler(SSLContext context, boolean isClient, Executor tasks) {

@@ -2,7 +2,7 @@ package carousel.totemudp.internal;
 
 import carousel.api.config.AddressText;
 import carousel.api.loop.EventLoop;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.api.transport.SocketMarks;
 import carousel.loop.PacketBatches;
 import java.io.IOException;
@@ -70,7 +70,7 @@ final class UdpSockets implements DatagramSockets {
         }
         own = first;
         group = second;
-        DaemonThreads.start("carousel-udp-" + addresses.local().getPort(), this::run);
+        ThreadPools.startWhenPossible("carousel-udp-" + addresses.local().getPort(), this::run);
     }
 
     private static DatagramChannel open(ProtocolFamily family) throws IOException {

@@ -1,5 +1,6 @@
 package carousel.blocks.internal.callbacks;
 
+import carousel.api.process.ThreadPools;
 import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.text.concurrent.SerialExecutor;
 import carousel.text.log.Futures;
@@ -66,11 +67,7 @@ public final class Callbacks {
     }
 
     private static ScheduledThreadPoolExecutor timers() {
-        ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "carousel-timeouts");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledThreadPoolExecutor timers = ThreadPools.timer("carousel-timeouts");
         timers.setRemoveOnCancelPolicy(true);
         timers.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         timers.allowCoreThreadTimeOut(true);

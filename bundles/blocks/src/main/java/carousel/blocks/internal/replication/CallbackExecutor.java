@@ -1,11 +1,10 @@
 package carousel.blocks.internal.replication;
 
+import carousel.api.process.ThreadPools;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,13 +19,8 @@ public final class CallbackExecutor implements Executor {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
 
-    private final Executor threads = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            SystemEnvironment.IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            SystemEnvironment.daemonThreads("carousel-callback"));
+    private final Executor threads = ThreadPools.upTo(
+            Integer.MAX_VALUE, "carousel-callback", Duration.ofSeconds(SystemEnvironment.IDLE_SECONDS));
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isThreadOnItsWay = new AtomicBoolean();
 
@@ -40,12 +34,7 @@ public final class CallbackExecutor implements Executor {
 
     private void callThread() {
         if (isThreadOnItsWay.compareAndSet(false, true)) {
-            try {
-                threads.execute(this::runTasks);
-            } catch (OutOfMemoryError e) { // The running threads still empty the queue, and the next call tries again.
-                isThreadOnItsWay.set(false);
-                LOG.error("No thread could be started for a callback", e);
-            }
+            threads.execute(this::runTasks);
         }
     }
 

@@ -1,12 +1,11 @@
 package carousel.blocks.internal.replication;
 
+import carousel.api.process.ThreadPools;
 import carousel.text.log.Futures;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
@@ -17,28 +16,16 @@ public final class SystemEnvironment implements Environment {
     static final int IDLE_SECONDS = 2;
 
     private final SecureRandom random = new SecureRandom();
-    private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(1, daemonThreads("carousel-replication-timer"));
+    private final ScheduledThreadPoolExecutor timer = ThreadPools.timer("carousel-replication-timer");
 
     private SystemEnvironment() {
         timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
     }
 
-    static ThreadFactory daemonThreads(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
-    }
-
     @Override
     public Executor newSerialExecutor(String name) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemonThreads("carousel-" + name));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
+        return ThreadPools.upTo(1, "carousel-" + name, Duration.ofSeconds(IDLE_SECONDS));
     }
 
     @Override

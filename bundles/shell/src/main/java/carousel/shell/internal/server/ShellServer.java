@@ -1,13 +1,18 @@
 package carousel.shell.internal.server;
 
 import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
+import carousel.api.process.ThreadStartException;
 import carousel.shell.internal.interpreter.CommandResolver;
+import carousel.text.log.LogLimiter;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.felix.service.command.CommandProcessor;
 import org.slf4j.Logger;
@@ -19,6 +24,9 @@ final class ShellServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
+    private static final long ACCEPT_RETRY_NANOS = Duration.ofMillis(500).toNanos();
+
+    private final LogLimiter failureLog = LogLimiter.every(Duration.ofSeconds(10));
     private final CommandProcessor processor;
     private final Supplier<CommandResolver> commands;
     private final Completer completer;
@@ -42,21 +50,29 @@ final class ShellServer implements AutoCloseable {
         this.hello = hello;
         this.socket = ShellSocket.open(state);
         this.peerCheck = new PeerCheck(socket.path());
-        DaemonThreads.start("carousel-shell", this::accept);
+        ThreadPools.startWhenPossible("carousel-shell", this::accept);
     }
 
     private void accept() {
-        try {
-            while (true) {
+        while (true) {
+            try {
                 SocketChannel client = socket.channel().accept();
                 if (!admit(client)) {
                     client.close();
                 }
+            } catch (ClosedChannelException e) {
+                LOG.debug("The shell server has stopped");
+                return;
+            } catch (IOException e) {
+                warn(e);
+                LockSupport.parkNanos(ACCEPT_RETRY_NANOS); // The process may be out of file descriptors.
             }
-        } catch (ClosedChannelException e) {
-            LOG.debug("The shell server has stopped");
-        } catch (IOException e) {
-            LOG.error("The shell server stopped accepting connections: {}", e.getMessage());
+        }
+    }
+
+    private void warn(Exception failure) {
+        if (failureLog.tryAcquire(System.nanoTime())) {
+            LOG.warn("Cannot serve a shell connection: {}", failure.getMessage());
         }
     }
 
@@ -80,13 +96,22 @@ final class ShellServer implements AutoCloseable {
             connections.remove(connection);
             return false;
         }
-        DaemonThreads.start("carousel-shell-connection", () -> serve(connection));
+        try {
+            DaemonThreads.start("carousel-shell-connection", () -> serve(connection));
+        } catch (ThreadStartException e) {
+            warn(e);
+            connections.remove(connection);
+            return false;
+        }
         return true;
     }
 
     private void serve(ShellClientHandler connection) {
         try {
             connection.run();
+        } catch (ThreadStartException e) {
+            warn(e);
+            connection.close();
         } finally {
             connections.remove(connection);
         }

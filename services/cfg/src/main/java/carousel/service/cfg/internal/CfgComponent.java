@@ -13,13 +13,13 @@ import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
 import carousel.api.log.LogTargets;
+import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import carousel.text.log.Futures;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -44,8 +44,8 @@ public final class CfgComponent implements Cfg {
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 5000;
 
     private final ReloadKeys reloadKeys = new ReloadKeys();
-    private final CfgService service = new CfgService(ForkJoinPool.commonPool(), reloadKeys);
-    private final ShutdownVote vote = new ShutdownVote(ForkJoinPool.commonPool(), this::shutdownTimeoutMillis);
+    private final CfgService service = new CfgService(ThreadPools.shared(), reloadKeys);
+    private final ShutdownVote vote = new ShutdownVote(ThreadPools.shared(), this::shutdownTimeoutMillis);
     private final ServiceRegistration<ClusterService> registration;
 
     @Activate
@@ -154,7 +154,7 @@ public final class CfgComponent implements Cfg {
                             }
                             return null;
                         },
-                        ForkJoinPool.commonPool());
+                        ThreadPools.shared());
     }
 
     @Override

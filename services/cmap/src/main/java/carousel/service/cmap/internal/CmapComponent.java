@@ -9,13 +9,13 @@ import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
 import carousel.api.log.FlightRecorder;
+import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import carousel.api.service.NodeControl;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
@@ -39,7 +39,7 @@ public final class CmapComponent implements Cmap {
 
     private static final Set<CmapEvent.Kind> WRITTEN = Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.MODIFY);
 
-    private final NodeAccess node = new NodeAccess(ForkJoinPool.commonPool());
+    private final NodeAccess node = new NodeAccess(ThreadPools.shared());
     private final FlightDump flightDump = new FlightDump(node);
     private final Sources sources = new Sources();
     private final MapAccess access;
@@ -60,12 +60,12 @@ public final class CmapComponent implements Cmap {
                 store,
                 sources,
                 node,
-                ForkJoinPool.commonPool(),
+                ThreadPools.shared(),
                 CompletableFuture.delayedExecutor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
         triggers = List.of(
-                store.track(NodeKeys.DUMP_STATE, WRITTEN, ForkJoinPool.commonPool(), this::dumpState),
+                store.track(NodeKeys.DUMP_STATE, WRITTEN, ThreadPools.shared(), this::dumpState),
                 store.track(NodeKeys.DUMP_FLIGHT_DATA, WRITTEN, Runnable::run, this::dumpFlightData),
-                store.track(NodeKeys.FORCE_GATHER, WRITTEN, ForkJoinPool.commonPool(), this::forceGather));
+                store.track(NodeKeys.FORCE_GATHER, WRITTEN, ThreadPools.shared(), this::forceGather));
         registration = bundle.registerService(ClusterService.class, new CmapService(node, new NodeKeys(store)), null);
     }
 

@@ -11,6 +11,7 @@ import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.os.SharedMemory;
+import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import java.util.HashMap;
 import java.util.List;
@@ -20,9 +21,6 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -46,10 +44,10 @@ import org.slf4j.LoggerFactory;
 public final class CpgComponent implements Cpg {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
-    private final ExecutorService pool = Executors.newCachedThreadPool(threads());
-    /** Futures complete on the common pool, which adds threads when a callback blocks on another future. */
+    private final ExecutorService pool = ThreadPools.cached("carousel-cpg");
+    /** Futures complete on the shared executor, which adds threads when a callback blocks on another future. */
     private final CpgService service = new CpgService(
-            ForkJoinPool.commonPool(), new ListenerBacklog(Runtime.getRuntime().maxMemory()));
+            ThreadPools.shared(), new ListenerBacklog(Runtime.getRuntime().maxMemory()));
 
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<GroupRelay> relay;
@@ -72,15 +70,6 @@ public final class CpgComponent implements Cpg {
         relay.unregister();
         registration.unregister();
         service.stop("The cpg service of this node stopped.", pool::shutdown);
-    }
-
-    private static java.util.concurrent.ThreadFactory threads() {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, "carousel-cpg-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 
     @Override

@@ -107,7 +107,7 @@ final class Mailbox {
         }
         try {
             executor.execute(this::run);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException | OutOfMemoryError e) { // An application's executor may lack a thread.
             LOG.warn("A group listener's executor rejected a task, so the listener leaves its group", e);
             synchronized (this) {
                 running = false;

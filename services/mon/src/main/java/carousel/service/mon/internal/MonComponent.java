@@ -2,13 +2,12 @@ package carousel.service.mon.internal;
 
 import carousel.api.cmap.Icmap;
 import carousel.api.os.Watchdogs;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
@@ -48,7 +47,7 @@ public final class MonComponent {
     /** How long shutdown waits for pending disk writes. They do not delay closing the watchdog device. */
     private static final long WORKER_TIMEOUT_SECONDS = 2;
 
-    private final ExecutorService worker = Executors.newSingleThreadExecutor(DaemonThreads.named("carousel-watchdog"));
+    private final ExecutorService worker = ThreadPools.single("carousel-watchdog");
     private final MonService monitoring = new MonService(new MachineReadings(Path.of("/proc")));
     private final WatchdogService watchdog;
     private List<ServiceRegistration<ClusterService>> registrations = List.of();

@@ -4,11 +4,13 @@ import carousel.api.cmap.Cmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.Node;
 import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.api.quorum.Quorum;
 import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -16,10 +18,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
@@ -60,14 +61,10 @@ public final class NotifyComponent {
     private final EngineBoots engineBoots;
 
     /** Keeps file access and name lookups off the event loop. Tasks that arrive after the shutdown are discarded. */
-    private final ExecutorService executor = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE_THREAD_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            NotifyComponent::newThread,
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final Executor executor = this::executeUnlessStopped;
+
+    private final ExecutorService threads =
+            ThreadPools.upTo(Integer.MAX_VALUE, NotifyComponent::newThread, Duration.ofSeconds(IDLE_THREAD_SECONDS));
 
     // Guarded by this.
     private final List<Subscription> subscriptions = new ArrayList<>();
@@ -98,6 +95,14 @@ public final class NotifyComponent {
                 node.configuration().thenAccept(configuration -> executor.execute(() -> begin(configuration))),
                 LOG,
                 "Reading the node's configuration");
+    }
+
+    private void executeUnlessStopped(Runnable task) {
+        try {
+            threads.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("Dropped a task, because the notification service has stopped");
+        }
     }
 
     private static Thread newThread(Runnable task) {
@@ -178,7 +183,7 @@ public final class NotifyComponent {
         if (faultWatch != null) {
             faultWatch.close();
         }
-        executor.shutdown();
+        threads.shutdown();
         subscriptions.forEach(subscription -> subscription.outbox().close());
     }
 }

@@ -3,6 +3,7 @@ package carousel.service.nozzle.internal;
 import carousel.api.loop.EventLoop;
 import carousel.api.os.VirtualInterfaces;
 import carousel.api.os.VirtualInterfaces.VirtualInterface;
+import carousel.api.process.DaemonThreads;
 import carousel.loop.PacketBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,8 +36,7 @@ final class Nozzle implements AutoCloseable {
         this.device = device;
         outgoing =
                 new PacketBatches<>(loop, VirtualInterfaces.MAX_FRAME_BYTES, (source, frame) -> receiver.accept(frame));
-        reader = new Thread(this::run, "carousel-nozzle-" + settings.name());
-        reader.setDaemon(true);
+        reader = DaemonThreads.create("carousel-nozzle-" + settings.name(), this::run);
     }
 
     void start() {

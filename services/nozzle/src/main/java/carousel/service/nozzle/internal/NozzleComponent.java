@@ -1,10 +1,9 @@
 package carousel.service.nozzle.internal;
 
 import carousel.api.os.VirtualInterfaces;
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -24,7 +23,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class NozzleComponent {
     private static final long STOP_TIMEOUT_SECONDS = 30;
 
-    private final ExecutorService worker = Executors.newSingleThreadExecutor(DaemonThreads.named("carousel-nozzle"));
+    private final ExecutorService worker = ThreadPools.single("carousel-nozzle");
     private final ServiceRegistration<ClusterService> registration;
 
     @Activate

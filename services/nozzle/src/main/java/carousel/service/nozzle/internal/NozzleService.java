@@ -6,6 +6,7 @@ import carousel.api.knet.Channel;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.os.VirtualInterfaces;
+import carousel.api.process.ThreadStartException;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
@@ -195,7 +196,7 @@ final class NozzleService extends AbstractClusterService implements LocalService
                     settings.name(),
                     settings.address(),
                     settings.prefixLength());
-        } catch (IOException e) {
+        } catch (IOException | ThreadStartException e) {
             if (device != null) {
                 device.close();
             }

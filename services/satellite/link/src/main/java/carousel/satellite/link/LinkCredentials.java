@@ -3,12 +3,11 @@ package carousel.satellite.link;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import carousel.api.process.ThreadPools;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +30,6 @@ public final class LinkCredentials {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
-    private static final ThreadFactory THREADS = new DefaultThreadFactory("carousel-satellite-keys", true);
 
     private final EventLoop loop;
     private final LinkSecurity.Role role;
@@ -49,7 +47,7 @@ public final class LinkCredentials {
 
     /** Creates an instance that has no credentials until {@link #load} has finished. */
     public LinkCredentials(EventLoop loop, LinkSecurity.Role role, Listener listener) {
-        this(loop, role, listener, task -> THREADS.newThread(task).start());
+        this(loop, role, listener, task -> ThreadPools.startWhenPossible("carousel-satellite-keys", task));
     }
 
     LinkCredentials(EventLoop loop, LinkSecurity.Role role, Listener listener, Executor reader) {

@@ -1,6 +1,7 @@
 package carousel.satellite.link;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.process.ThreadPools;
 import carousel.tls.ClusterTls;
 import carousel.tls.KeyFiles;
 import io.netty.buffer.ByteBufAllocator;
@@ -13,7 +14,6 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -66,7 +66,7 @@ public final class LinkSecurity {
     LinkSecurity(SslContext certified, List<byte[]> files, List<CertificateExpiry> expiries)
             throws GeneralSecurityException {
         handlers = satellite -> certified.newHandler(
-                ByteBufAllocator.DEFAULT, satellite.getHostString(), satellite.getPort(), ForkJoinPool.commonPool());
+                ByteBufAllocator.DEFAULT, satellite.getHostString(), satellite.getPort(), ThreadPools.shared());
         usesClusterKey = false;
         fingerprint = fingerprint(files);
         this.expiries = List.copyOf(expiries);

@@ -4,11 +4,11 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.api.process.ThreadPools;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Result;
 import carousel.text.log.Futures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -57,7 +57,7 @@ record ParentRequests(EventLoop loop, ParentLink parent) {
                     }
                     return value.apply(kind.cast(result));
                 },
-                ForkJoinPool.commonPool());
+                ThreadPools.shared());
     }
 
     /** Sends a request that has no return value. */

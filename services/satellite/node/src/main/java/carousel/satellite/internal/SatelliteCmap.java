@@ -10,6 +10,7 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.loop.EventLoop;
+import carousel.api.process.ThreadPools;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.ReadablePrefixes;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -181,7 +181,7 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
         }
         int number = lastTrack.incrementAndGet();
         int bits = kinds.stream().mapToInt(CmapEvent.Kind::number).sum();
-        OrderedListeners<CmapListener> listeners = new OrderedListeners<>(ForkJoinPool.commonPool(), LOG);
+        OrderedListeners<CmapListener> listeners = new OrderedListeners<>(ThreadPools.shared(), LOG);
         listeners.add(listener, first -> {});
         Tracked tracked = new Tracked(new Call.Track(number, map, key, isPrefix, bits), listeners);
         tracks.put(number, tracked);

@@ -1,5 +1,6 @@
 package carousel.satellite.internal;
 
+import carousel.api.process.ThreadPools;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumListener;
@@ -9,7 +10,6 @@ import carousel.api.totem.RingId;
 import carousel.satellite.link.Frame;
 import carousel.text.listeners.OrderedListeners;
 import java.util.List;
-import java.util.concurrent.ForkJoinPool;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class SatelliteQuorum implements Quorum, ParentLink.Listener {
     private final ParentLink parent;
     private final OrderedListeners<QuorumListener> listeners =
-            new OrderedListeners<>(ForkJoinPool.commonPool(), LoggerFactory.getLogger("SATELLITE"));
+            new OrderedListeners<>(ThreadPools.shared(), LoggerFactory.getLogger("SATELLITE"));
 
     /** Set on the event loop, read by any thread. */
     private volatile QuorumState state = QuorumState.UNDECIDED;

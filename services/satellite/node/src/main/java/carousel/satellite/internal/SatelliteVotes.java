@@ -3,6 +3,7 @@ package carousel.satellite.internal;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
+import carousel.api.process.ThreadPools;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.QuorumDevice;
 import carousel.api.quorum.QuorumState;
@@ -19,7 +20,6 @@ import carousel.text.log.Futures;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -43,8 +43,7 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
 
     private final ParentLink parent;
     private final ParentRequests requests;
-    private final OrderedListeners<VotequorumListener> listeners =
-            new OrderedListeners<>(ForkJoinPool.commonPool(), LOG);
+    private final OrderedListeners<VotequorumListener> listeners = new OrderedListeners<>(ThreadPools.shared(), LOG);
 
     /** The parent's latest state. Set on the event loop, read by any thread. */
     private volatile QuorumState state = QuorumState.UNDECIDED;

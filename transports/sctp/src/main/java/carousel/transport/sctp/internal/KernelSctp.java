@@ -1,6 +1,7 @@
 package carousel.transport.sctp.internal;
 
 import carousel.api.loop.EventLoop;
+import carousel.api.process.ThreadPools;
 import carousel.loop.PacketBatches;
 import com.sun.nio.sctp.AbstractNotificationHandler;
 import com.sun.nio.sctp.MessageInfo;
@@ -80,9 +81,7 @@ final class KernelSctp implements Sctp {
             throw e;
         }
         selector = opened;
-        Thread thread = new Thread(this::run, "carousel-sctp-" + localAddress.getPort());
-        thread.setDaemon(true);
-        thread.start();
+        ThreadPools.startWhenPossible("carousel-sctp-" + localAddress.getPort(), this::run);
     }
 
     private static int portOf(SctpServerChannel channel) throws IOException {

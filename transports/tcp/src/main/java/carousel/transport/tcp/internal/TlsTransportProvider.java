@@ -3,6 +3,7 @@ package carousel.transport.tcp.internal;
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.loop.EventLoop;
+import carousel.api.process.ThreadPools;
 import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportListener;
@@ -68,7 +69,8 @@ public final class TlsTransportProvider implements TransportProvider {
 
     private synchronized ConnectionSecurity newSecurity() {
         if (template == null) {
-            template = CompletableFuture.supplyAsync(TlsTransportProvider::initializeTls);
+            template = CompletableFuture.supplyAsync(
+                    TlsTransportProvider::initializeTls, task -> ThreadPools.startWhenPossible("carousel-tls", task));
         }
         ClusterTlsContext security = new ClusterTlsContext(template);
         if (initialKeys != null) {

@@ -2,6 +2,7 @@ package carousel.service.satellite.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.loop.EventLoop;
+import carousel.api.process.ThreadPools;
 import carousel.loop.NettyEventLoop;
 import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.LinkChannel;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ForkJoinPool;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -109,7 +109,7 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
      */
     private void secure(SatelliteConnection connection, Channel channel, InetSocketAddress address) {
         LinkSecurity security = Objects.requireNonNull(credentials.current());
-        ForkJoinPool.commonPool().execute(() -> {
+        ThreadPools.shared().execute(() -> {
             SslHandler handler = security.newHandler(address);
             String problem = begin(handler);
             loop.tryExecute(() -> {

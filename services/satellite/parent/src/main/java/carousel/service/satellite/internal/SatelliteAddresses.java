@@ -2,13 +2,13 @@ package carousel.service.satellite.internal;
 
 import carousel.api.cfg.AddressSource;
 import carousel.api.loop.EventLoop;
+import carousel.api.process.ThreadPools;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.text.log.Futures;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +26,7 @@ record SatelliteAddresses(EventLoop loop, SatelliteService service) implements A
         loop.tryExecute(() -> lookUp(nodeId, result));
         // The extra stage keeps the callers' continuations off the event loop.
         return result.completeOnTimeout(List.of(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .thenApplyAsync(addresses -> addresses, ForkJoinPool.commonPool());
+                .thenApplyAsync(addresses -> addresses, ThreadPools.shared());
     }
 
     private void lookUp(int nodeId, CompletableFuture<List<InetAddress>> result) {

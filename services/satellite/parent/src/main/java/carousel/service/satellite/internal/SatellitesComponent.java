@@ -2,6 +2,7 @@ package carousel.service.satellite.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.process.ThreadPools;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.Satellites;
 import carousel.service.satellite.internal.roster.RosterMessage;
@@ -76,7 +77,7 @@ public final class SatellitesComponent implements Satellites {
         try {
             // The second stage keeps the caller's callbacks off the event loop.
             return CompletableFuture.supplyAsync(() -> query.apply(connections()), parent.loop())
-                    .whenCompleteAsync((result, failure) -> {});
+                    .whenCompleteAsync((result, failure) -> {}, ThreadPools.shared());
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
                     new CorosyncException(CorosyncStatus.TRY_AGAIN, "The node is stopping."));
