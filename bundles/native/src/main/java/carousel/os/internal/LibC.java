@@ -5,6 +5,7 @@ import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
+import java.lang.ref.WeakReference;
 
 /**
  * JNA direct mappings of the C library that the JVM runs on. The functions on the packet path take only primitives and
@@ -15,6 +16,9 @@ final class LibC {
     static final int EINTR = 4;
 
     private static final int SUPPORTED_POINTER_BYTES = 8;
+
+    /** Cleared when no {@link LibCUser} is left. The launcher reads this field before it unbinds an old version. */
+    static volatile WeakReference<Object> users = new WeakReference<>(null);
 
     private static boolean loaded;
 

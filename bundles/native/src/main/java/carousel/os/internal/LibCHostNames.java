@@ -17,7 +17,7 @@ import java.util.List;
  * Resolves names with {@code getaddrinfo} and {@code getnameinfo}. The calls can block for a long time, so they get
  * only native memory; a Java array would stay pinned.
  */
-final class LibCHostNames implements HostNames {
+final class LibCHostNames extends LibCUser implements HostNames {
     private static final int AF_INET = 2;
     private static final int AF_INET6 = 10;
     private static final int SOCK_DGRAM = 2;

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /** Datagram sockets of the family {@code AF_UNIX}. */
-final class LibCLocalDatagrams implements LocalDatagrams {
+final class LibCLocalDatagrams extends LibCUser implements LocalDatagrams {
     private static final int AF_UNIX = 1;
     private static final int SOCK_DGRAM = 2;
     private static final int SOCK_CLOEXEC = 0x80000;
@@ -61,7 +61,7 @@ final class LibCLocalDatagrams implements LocalDatagrams {
                 .array();
     }
 
-    private static final class Socket implements LocalDatagramSocket {
+    private static final class Socket extends LibCUser implements LocalDatagramSocket {
         private int descriptor;
 
         Socket(int descriptor) {

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /** Unix domain sockets, bound to 110-byte addresses in the abstract namespace or to files. */
-public final class LibCLocalSockets implements LocalSockets {
+public final class LibCLocalSockets extends LibCUser implements LocalSockets {
     private static final int AF_UNIX = 1;
     private static final int SOCK_STREAM = 1;
     private static final int SOCK_DGRAM = 2;

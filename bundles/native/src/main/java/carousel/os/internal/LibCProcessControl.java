@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Controls memory locking and scheduling with mlockall, sched_setscheduler and setpriority. */
-final class LibCProcessControl implements ProcessControl, AutoCloseable {
+final class LibCProcessControl extends LibCUser implements ProcessControl, AutoCloseable {
     private static final int MCL_CURRENT = 1;
     private static final int MCL_FUTURE = 2;
     /** Makes mlockall lock each page only when it is first touched. Requires Linux 4.4. */

@@ -11,7 +11,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 
 /** Implements shared memory with files that are mapped by mmap(2). */
-public final class LibCSharedMemory implements SharedMemory {
+public final class LibCSharedMemory extends LibCUser implements SharedMemory {
     private static final int O_RDWR = 2;
     private static final int O_CREAT = 0x40;
     private static final int O_EXCL = 0x80;
@@ -123,7 +123,7 @@ public final class LibCSharedMemory implements SharedMemory {
      * the number of waiters in the high half (ipc-wire 2.1). This class updates it directly, and calls the library only
      * to wake a waiter.
      */
-    private static final class MappedRegion implements Region {
+    private static final class MappedRegion extends LibCUser implements Region {
         private static final VarHandle LONGS =
                 MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 

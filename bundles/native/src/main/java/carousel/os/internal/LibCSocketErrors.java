@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads socket error queues with {@code recvmsg(MSG_ERRQUEUE)}. */
-public final class LibCSocketErrors implements SocketErrors {
+public final class LibCSocketErrors extends LibCUser implements SocketErrors {
     private static final int MSG_DONTWAIT = 0x40;
     private static final int MSG_ERRQUEUE = 0x2000;
     private static final Logger LOGGER = LoggerFactory.getLogger("KNET");

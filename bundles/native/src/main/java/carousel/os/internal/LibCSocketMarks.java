@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** Sets the type of service and priority of sockets. It finds them by address, as the JDK hides their descriptors. */
-public final class LibCSocketMarks implements SocketMarks {
+public final class LibCSocketMarks extends LibCUser implements SocketMarks {
     private static final int EBADF = 9;
     private static final int AF_INET6 = 10;
     private static final int SOL_SOCKET = 1;

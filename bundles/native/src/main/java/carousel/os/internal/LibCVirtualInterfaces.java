@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** TAP interfaces of the {@code tun} driver, which carry whole Ethernet frames. */
-final class LibCVirtualInterfaces implements VirtualInterfaces {
+final class LibCVirtualInterfaces extends LibCUser implements VirtualInterfaces {
     private static final int READ_WRITE = 2;
     private static final int NON_BLOCKING = 0x800;
     private static final int CLOSE_ON_EXEC = 0x80000;
@@ -64,7 +64,7 @@ final class LibCVirtualInterfaces implements VirtualInterfaces {
     /**
      * An open TAP device. Frames are copied through direct buffers with known addresses, so calls create no garbage.
      */
-    private static final class Tap implements VirtualInterface {
+    private static final class Tap extends LibCUser implements VirtualInterface {
         private static final int EAGAIN = 11;
         private static final int EBADF = 9;
         private static final short READABLE = 1;

@@ -6,7 +6,7 @@ import com.sun.jna.Native;
 import java.nio.file.Path;
 
 /** Implements watchdogs with the Linux watchdog API (Documentation/watchdog/watchdog-api.rst) and reboot(2). */
-final class LibCWatchdogs implements Watchdogs {
+final class LibCWatchdogs extends LibCUser implements Watchdogs {
     private static final int O_WRONLY = 1;
 
     /** Prevents blocking if the path is a pipe instead of a device. */
@@ -37,7 +37,7 @@ final class LibCWatchdogs implements Watchdogs {
         int[] timeout = {timeoutSeconds};
         boolean isKnown = LibC.ioctl(descriptor, WDIOC_SETTIMEOUT, timeout) == 0
                 || LibC.ioctl(descriptor, WDIOC_GETTIMEOUT, timeout) == 0;
-        return new Device(descriptor, isKnown ? timeout[0] : 0);
+        return new Device(descriptor, isKnown ? timeout[0] : 0, this);
     }
 
     @Override
@@ -56,7 +56,7 @@ final class LibCWatchdogs implements Watchdogs {
         }
     }
 
-    private record Device(int descriptor, int timeoutSeconds) implements Watchdog {
+    private record Device(int descriptor, int timeoutSeconds, LibCUser origin) implements Watchdog {
         @Override
         public void keepAlive() throws SystemCallException {
             write(KEEPALIVE);

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Reads the state of this process's threads from proc(5) and their CPU clocks. If a thread has exited or /proc is
  * missing, the methods return values that trigger no action. Not thread-safe.
  */
-final class ProcessThreads implements SupportThreadBudget.Threads {
+final class ProcessThreads extends LibCUser implements SupportThreadBudget.Threads {
     private static final String TASKS = "/proc/self/task/";
 
     private static final String OPTIMISING_COMPILER = "C2 CompilerThre";
