@@ -1,5 +1,6 @@
 package carousel.launcher;
 
+import carousel.launcher.resident.SpawnHelper;
 import carousel.logging.FileSink;
 import carousel.logging.LineFormat;
 import carousel.logging.NodeLog;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,7 +22,7 @@ public final class Main {
     private static final LoadAwareClock CLOCK = LoadAwareClock.ofThisProcess();
 
     /** The time that bundles have to stop. It keeps the whole shutdown within 10 s. */
-    private static final long STOP_TIMEOUT_MILLIS = 9_000;
+    static final long STOP_TIMEOUT_MILLIS = 9_000;
 
     /** The time that queued log lines have to reach their targets at exit. */
     private static final long LOG_TIMEOUT_MILLIS = 500;
@@ -54,7 +56,7 @@ public final class Main {
             status = NodeFailure.OTHER;
         } catch (NodeFailure e) {
             status = exit(e);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             // This is a bug. Exit explicitly, because the framework's threads would keep the process alive.
             LOGGER.error("the node exits because of an unexpected error", e);
             drainLog();
@@ -96,6 +98,8 @@ public final class Main {
         try {
             openLog(directory);
             TemporaryDirectory.choose(directory.path(), home);
+            SpawnHelper.pin();
+            startTimerThread();
             StateMigration.runFor(directory.path());
             node = StandaloneFramework.start(settings, directory, CLOCK);
         } catch (NodeFailure e) {
@@ -107,7 +111,16 @@ public final class Main {
         if (arguments.parentPipe()) {
             exitWhenInputCloses();
         }
-        return node.awaitExit();
+        SpawnHelper.verify();
+        int status = node.awaitExit();
+        drainLog(); // At the task limit, the JVM exits without running the hook.
+        return status;
+    }
+
+    /** Starts the JDK's thread for the timeouts of futures, which never exits. A later start could be denied. */
+    private static void startTimerThread() {
+        CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> {});
     }
 
     /** Sets the process name that pgrep and killall match. The script {@code carousel-node} sets argv[0] for pidof. */
@@ -119,7 +132,7 @@ public final class Main {
         }
     }
 
-    private static void drainLog() throws InterruptedException {
+    static void drainLog() throws InterruptedException {
         long beginNanos = CLOCK.getAsLong();
         while (!NodeLog.process().drain(LOG_POLL_MILLIS)
                 && CLOCK.getAsLong() - beginNanos < TimeUnit.MILLISECONDS.toNanos(LOG_TIMEOUT_MILLIS)) {
@@ -140,7 +153,7 @@ public final class Main {
      * the signal's status instead of 0.
      */
     private static void exit(StandaloneFramework node, StateDirectory directory) {
-        int status = NodeFailure.OTHER;
+        int status = node.failureStatus();
         try {
             status = node.stop(STOP_TIMEOUT_MILLIS);
             drainLog();

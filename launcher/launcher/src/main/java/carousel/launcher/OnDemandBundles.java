@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -153,9 +154,19 @@ final class OnDemandBundles {
         // A burst of calls must not create a thread each, so only the first one for a bundle counts.
         named.removeIf(bundle -> !requested.add(bundle));
         if (!named.isEmpty()) {
-            Thread thread = new Thread(() -> start(named), "carousel-on-demand");
-            thread.setDaemon(true);
+            startThread(named);
+        }
+    }
+
+    private void startThread(List<Bundle> bundles) {
+        Thread thread = new Thread(() -> start(bundles), "carousel-on-demand");
+        thread.setDaemon(true);
+        try {
             thread.start();
+        } catch (OutOfMemoryError e) {
+            LOGGER.debug("The start of the bundles {} waits for a thread", bundles, e);
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run)
+                    .execute(() -> startThread(bundles));
         }
     }
 

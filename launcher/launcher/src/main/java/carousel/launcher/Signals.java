@@ -15,33 +15,26 @@ final class Signals {
     private static final Marker NOTICE = MarkerFactory.getMarker("notice");
 
     private final AtomicBoolean stopping = new AtomicBoolean();
-    private final Runnable dump;
 
-    private Signals(Runnable dump) {
-        this.dump = dump;
-    }
+    private Signals() {}
 
     /**
-     * Installs the signal handlers.
+     * Installs the signal handlers. The JVM runs each on a new thread.
      *
-     * @param dump logs the node's state; runs on its own thread
+     * @param dump logs the node's state
      */
     static void listen(Runnable dump) {
-        Signals signals = new Signals(dump);
+        Signals signals = new Signals();
         org.jline.utils.Signals.register("TERM", signals::stop);
         org.jline.utils.Signals.register("INT", signals::stop);
         org.jline.utils.Signals.register("HUP", signals::stop);
-        org.jline.utils.Signals.register("USR2", signals::dump);
+        org.jline.utils.Signals.register("USR2", dump);
     }
 
     private void stop() {
         if (stopping.compareAndSet(false, true)) {
             LOGGER.info(NOTICE, "Node was shut down by a signal");
-            new Thread(() -> System.exit(0), "carousel-signal").start();
+            System.exit(0);
         }
-    }
-
-    private void dump() {
-        new Thread(dump, "carousel-dump").start();
     }
 }

@@ -3,6 +3,7 @@ package carousel.launcher;
 import carousel.launcher.archive.ClassArchive;
 import carousel.launcher.archive.SharedClasses;
 import carousel.launcher.archive.Training;
+import carousel.launcher.resident.NativeBindings;
 import carousel.launcher.resident.ResidentCode;
 import carousel.logging.NodeLog;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
@@ -50,6 +52,7 @@ final class StandaloneFramework {
     private final LongSupplier loadAwareNanos;
     private final ReadyFile readiness;
     private final AtomicInteger exitStatus = new AtomicInteger();
+    private final CountDownLatch exitRequested = new CountDownLatch(1);
 
     private StandaloneFramework(
             StateDirectory stateDirectory, Framework framework, ClassArchive archive, LongSupplier loadAwareNanos) {
@@ -85,6 +88,10 @@ final class StandaloneFramework {
         SharedClasses shared = SharedClasses.of(archive, properties);
         StandaloneFramework node = new StandaloneFramework(
                 stateDirectory, factory.newFramework(shared.configure(properties)), archive, loadAwareNanos);
+        // Start this thread now, because the node may have to exit when no thread can be started.
+        Thread exitThread = new Thread(node::exitOnRequest, "carousel-exit");
+        exitThread.setDaemon(true);
+        exitThread.start();
         try {
             node.framework.init(node::frameworkEvent);
             BundleContext context = node.framework.getBundleContext();
@@ -107,6 +114,7 @@ final class StandaloneFramework {
                     node.exitStatus::get,
                     FrameworkUtil.asDictionary(Map.of("carousel.exit.status", true)));
             registerCheck(context, signatures);
+            InstalledFiles.register(context, settings.home());
             BundleInstaller bundles = new BundleInstaller(
                     context,
                     shared,
@@ -118,6 +126,7 @@ final class StandaloneFramework {
             int top = bundles.install(settings.home().resolve("bundles"), onDemand);
             onDemand.register(context);
             onDemand.startConfigured(Path.of(context.getProperty("carousel.conf")));
+            NativeBindings.watch(context);
             code.watchBundles(context, shared::isShared);
             node.framework.start();
             node.framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> {
@@ -164,16 +173,32 @@ final class StandaloneFramework {
             LOGGER.error("The class archive cannot be completed: {}", NodeFailure.reason(e));
             exitStatus.compareAndSet(0, NodeFailure.OTHER);
         }
-        try {
-            framework.stop();
-        } catch (BundleException e) {
-            LOGGER.error("the OSGi framework failed to stop: {}", BundleInstaller.reason(e));
-        }
-        if (!awaitStop(timeoutMillis)) {
+        if (!stopBundles(timeoutMillis)) {
             LOGGER.error("bundles did not stop within {} ms, exiting anyway", timeoutMillis);
             exitStatus.compareAndSet(0, NodeFailure.OTHER);
         }
         return exitStatus.get();
+    }
+
+    /** Returns the exit status for a stop that fails. */
+    int failureStatus() {
+        return exitStatus.get() == 0 ? NodeFailure.OTHER : exitStatus.get();
+    }
+
+    /** Returns whether the bundles have stopped within the timeout. */
+    private boolean stopBundles(long timeoutMillis) throws InterruptedException {
+        try {
+            framework.stop(); // This call does not block.
+        } catch (BundleException e) {
+            LOGGER.error("the OSGi framework failed to stop: {}", BundleInstaller.reason(e));
+        } catch (OutOfMemoryError e) {
+            // The framework needs a new thread to stop, but not to change its start level.
+            LOGGER.warn("the OSGi framework cannot stop, so only its bundles are stopped: {}", e.getMessage());
+            CountDownLatch stopped = new CountDownLatch(1);
+            framework.adapt(FrameworkStartLevel.class).setStartLevel(1, event -> stopped.countDown());
+            return stopped.await(Main.STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        return awaitStop(timeoutMillis);
     }
 
     private boolean awaitStop(long timeoutMillis) throws InterruptedException {
@@ -251,29 +276,31 @@ final class StandaloneFramework {
                 UnaryOperator.class, check, FrameworkUtil.asDictionary(Map.of("carousel.check", "signature")));
     }
 
+    /** Requests the exit. It cannot fail or block. */
     private void exit(int status) {
         exitStatus.compareAndSet(0, status);
-        try {
-            framework.stop(); // This call does not block.
-        } catch (BundleException e) {
-            LOGGER.error("the OSGi framework failed to stop: {}", BundleInstaller.reason(e));
-        }
-        Thread exitThread = new Thread(this::exitIfStopTimesOut, "carousel-exit");
-        exitThread.setDaemon(true);
-        exitThread.start();
+        exitRequested.countDown();
     }
 
     /**
-     * Calls System.exit if the bundles do not stop in time. The failure that made the node exit may also prevent them
-     * from stopping. The shutdown hook then waits for them with the same timeout as after SIGTERM.
+     * Waits for {@link #exit} and stops the framework, after which the main thread exits. Otherwise calls System.exit,
+     * because the failure that made the node exit may also prevent the bundles from stopping. The shutdown hook then
+     * waits for them with the same timeout as after SIGTERM.
      */
-    private void exitIfStopTimesOut() {
+    private void exitOnRequest() {
+        boolean hasStopped = false;
         try {
-            if (!awaitStop(EXIT_TIMEOUT_MILLIS)) {
-                System.exit(exitStatus.get());
+            exitRequested.await();
+            hasStopped = stopBundles(EXIT_TIMEOUT_MILLIS) && framework.getState() != Bundle.ACTIVE;
+            if (!hasStopped) {
+                Main.drainLog(); // At the task limit, the JVM exits without running the hook.
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            if (!hasStopped && exitRequested.getCount() == 0) {
+                System.exit(exitStatus.get());
+            }
         }
     }
 

@@ -72,7 +72,11 @@ final class JdkClasses {
             "java.util.zip.CRC32",
             "java.util.zip.Deflater",
             "java.util.zip.Inflater",
-            "sun.nio.ch.Net");
+            "sun.nio.ch.Net",
+            // A node may first need these after an update of the JDK, when the libraries belong to another version.
+            "java.lang.management.ManagementFactory",
+            "com.sun.management.internal.PlatformMBeanProviderImpl",
+            "sun.nio.ch.sctp.SctpChannelImpl");
 
     /** The first call of a record's generated methods loads the classes that generate them. */
     private record Sample(int number, long wide, String text) {}
