@@ -30,6 +30,12 @@ class HostFailuresIT {
             mount --bind "$DISTRIBUTION" /run/host/home
             mount -o remount,bind,ro /run/host/home
             cd /run/host
+            await() {
+                until "$@"; do
+                    kill -0 $node
+                    sleep 0.1
+                done
+            }
             cat > corosync.conf << END
             totem {
                 version: 2
@@ -80,6 +86,7 @@ class HostFailuresIT {
                 List.of(
                         "env",
                         "DISTRIBUTION=" + System.getProperty("standard.dir"),
+                        "FULL=" + System.getProperty("full.dir"),
                         "JAVA_HOME=" + System.getProperty("java.home"),
                         "unshare",
                         "--mount",
@@ -137,6 +144,96 @@ class HostFailuresIT {
                 """);
         assertPrints(run, "totem.cluster_name (str) = host");
         assertFalse(run.errors().contains("stalled disk"), run::toString);
+    }
+
+    /** The old files are overwritten or removed, so that the node would fail if it loaded any of them later. */
+    @Test
+    void keepsWorkingAfterItsJdkAndItsDistributionWereReplaced() throws Exception {
+        ProgramRun run = run("""
+                mkdir jdk
+                cp -a "$JAVA_HOME/bin" "$JAVA_HOME/conf" "$JAVA_HOME/lib" "$JAVA_HOME/release" jdk
+                mount -t tmpfs tmpfs home
+                (cd "$FULL" && cp -a bin bundles defaults deploy etc lib /run/host/home)
+                printf 'logging {\\n to_syslog: no\\n}\\n' >> corosync.conf
+                printf 'sam {\\n application {\\n name: shop\\n command: sleep 1001\\n }\\n}\\n' >> corosync.conf
+                # An administrator's copy of the options of release 0.3.0, and heap sizes for other programs.
+                (cat home/defaults/jvm.options; echo -XX:MaxMetaspaceSize=64m) > home/etc/jvm.options
+                export JAVA_TOOL_OPTIONS='-Xms512m -Dkept=1 -Xmx2g' JDK_JAVA_OPTIONS=-XX:MinHeapSize=1g _JAVA_OPTIONS=-Xms1g
+                start env JAVA_HOME=/run/host/jdk
+                echo "metaspace limits: $(grep -c MaxMetaspaceSize /proc/$node/cmdline)"
+                await pgrep -xf 'sleep 1001'
+                before=$(pgrep -xf 'sleep 1001')
+
+                echo broken > jdk/lib/jspawnhelper
+                for file in jdk/lib/*.so jdk/lib/modules jdk/lib/tzdb.dat home/lib/*.jar home/bundles/*.jar; do
+                    rm "$file"
+                    echo broken > "$file"
+                done
+                rm -r jdk/conf
+
+                kill $before
+                is_restarted() {
+                    pgrep -xf 'sleep 1001' | grep -vx $before > restarted
+                }
+                await is_restarted
+                tr '\\0' '\\n' < /proc/$(cat restarted)/environ | grep JAVA_.*OPTIONS
+                "$FULL/bin/carousel-shell" --state state -e 'providers; bundle:refresh carousel.service.cpg'
+                corosync-cfgtool -R
+                "$FULL/bin/carousel" doctor --state state || echo "doctor: $?"
+                curl -s 127.0.0.1:9666/metrics | grep restart_needed
+                stop
+                """);
+        assertPrints(run, "metaspace limits: 0", "JAVA_TOOL_OPTIONS=-Xms512m -Dkept=1 -Xmx2g", "_JAVA_OPTIONS=-Xms1g");
+        assertPrints(run, "zstd", "sctp", "its JDK was updated", "Carousel was updated", "restart_needed");
+        assertTrue(run.errors().contains("The node needs a restart, because its JDK"), run::toString);
+        assertFalse(run.errors().contains(" error "), run::toString);
+        assertFalse(run.errors().contains("stalled disk"), run::toString);
+    }
+
+    /** The limit of processes applies to one user, so the clients, which run as root, are not affected. */
+    @Test
+    void servesRequestsAtItsTaskLimitAndExitsWithoutANewThread() throws Exception {
+        ProgramRun run = run("""
+                mount --bind "$FULL" home
+                chown 4712 state
+                printf 'quorum {\\n provider: corosync_votequorum\\n}\\n' >> corosync.conf
+                user='setpriv --reuid 4712 --regid 4712 --clear-groups'
+                start $user
+                is_ready() {
+                    curl -sf -m 20 -o /dev/null 127.0.0.1:9666/-/ready
+                }
+                await is_ready
+                await curl -sf -m 20 -o /dev/null 127.0.0.1:9665/
+                usual=$($user prlimit --pid $node --nproc --noheadings --output SOFT | tr -d ' ')
+
+                $user prlimit --pid $node --nproc=1:
+                sed -i 's/cluster_name: host/&\\n token: 4321/' corosync.conf
+                corosync-cfgtool -R &
+                reload=$!
+                home/bin/carousel status --state state || echo "status failed during the shortage"
+                corosync-quorumtool -s | grep Quorate
+                corosync-cpgtool
+                curl -s -m 1 -o /dev/null 127.0.0.1:9665/ || true
+                is_ready
+                $user prlimit --pid $node --nproc=$usual:
+
+                wait $reload
+                is_reloaded() {
+                    corosync-cmapctl -g runtime.config.totem.token | grep 4321
+                }
+                await is_reloaded
+                home/bin/carousel status --state state
+                await curl -sf -m 20 -o /dev/null 127.0.0.1:9665/
+                curl -s 127.0.0.1:9666/metrics | grep thread_shortage
+
+                $user prlimit --pid $node --nproc=1:
+                corosync-cfgtool -k 1
+                wait $node || echo "exit status $?"
+                [ ! -e state/ready ]
+                """);
+        assertPrints(run, "status failed during the shortage", "Yes", "OPERATIONAL");
+        assertPrints(run, "exit status 255");
+        assertFalse(run.errors().contains("fatal error"), run::toString);
     }
 
     @Test
