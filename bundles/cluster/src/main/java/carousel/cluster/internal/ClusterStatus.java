@@ -5,11 +5,7 @@ import carousel.cluster.internal.protocol.MemberReplies;
 import carousel.cluster.internal.protocol.MemberReply;
 import carousel.cluster.internal.protocol.NodeRuntime;
 import carousel.cluster.internal.store.ClusterMember;
-import carousel.cluster.internal.store.ConfigText;
-import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.Revision;
-import carousel.text.Json.JsonObject;
-import carousel.text.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -85,64 +81,5 @@ public record ClusterStatus(
     /** Returns the votes that the configuration gives the current ring. */
     public ConfiguredVotes votes() {
         return ConfiguredVotes.of(replies.revision().text(), ring);
-    }
-
-    public String text() {
-        ConfigText text = replies.revision().text();
-        TextTable table = new TextTable("Id", "Name", "Addresses", "Votes", "In ring", "Version", "State");
-        for (ListedNode node : ListedNode.all(text)) {
-            table.row(
-                    node.id(),
-                    node.name(),
-                    String.join(",", node.addresses().values()),
-                    node.votes(),
-                    ring.members().contains(node.id()) ? "yes" : "no",
-                    version(node.id()).map(String::valueOf).orElse("-"),
-                    state(node.id()));
-        }
-        List<String> lines = new ArrayList<>();
-        lines.add("Cluster \"" + text.clusterName() + "\", config_version " + text.version());
-        lines.add(table.toString().stripTrailing());
-        lines.addAll(messages());
-        if (validTokens > 0) {
-            lines.add("Valid join tokens on this node: " + validTokens);
-        }
-        lines.add("Quorum: " + ConfiguredVotes.of(text, ring).describe() + ".");
-        ConfiguredVotes.advice(text).ifPresent(lines::add);
-        return String.join("\n", lines);
-    }
-
-    public String json() {
-        ConfigText text = replies.revision().text();
-        List<JsonObject> nodes = new ArrayList<>();
-        for (ListedNode node : ListedNode.all(text)) {
-            JsonObject entry = new JsonObject()
-                    .with("id", node.id())
-                    .with("name", node.name())
-                    .with("addresses", List.copyOf(node.addresses().values()))
-                    .with("votes", node.votes())
-                    .with("in_ring", ring.members().contains(node.id()))
-                    .with("state", state(node.id()));
-            nodes.add(version(node.id())
-                    .map(version -> entry.with("config_version", version))
-                    .orElse(entry));
-        }
-        ConfiguredVotes votes = ConfiguredVotes.of(text, ring);
-        return new JsonObject()
-                .with("managed", true)
-                .with("cluster", text.clusterName())
-                .with("config_version", text.version())
-                .with("local_id", localId)
-                .with("settled", isSettled())
-                .with(
-                        "votes",
-                        new JsonObject()
-                                .with("expected", votes.expected())
-                                .with("needed", votes.needed())
-                                .with("present", votes.present()))
-                .with("valid_tokens", validTokens)
-                .with("nodes", nodes)
-                .with("problems", messages())
-                .text();
     }
 }
