@@ -88,7 +88,8 @@ class ClusterRecoveryIT {
         assertContains(output, "was not confirmed");
         assertContains(shell(0, "sed -i s/600/602/", onTerminal("y\\n", cluster.commandLine(2, "edit"))), "[y/N]");
         assertContains(cluster.sharedText(1), "sleep 602");
-        assertFalse(shell(0, "", onTerminal("", cluster.commandLine(1, "rollback --yes"))).contains("[y/N]"));
+        assertFalse(shell(0, "", onTerminal("", cluster.commandLine(1, "rollback --yes")))
+                .contains("[y/N]"));
         assertContains(cluster.sharedText(2), "sleep 600");
         shell(0, "", cluster.commandLine(1, "rollback"));
         assertContains(cluster.sharedText(2), "sleep 602");
@@ -108,7 +109,8 @@ class ClusterRecoveryIT {
 
     private void replacesOneOfTwoNodes() throws Exception {
         String before = cluster.sharedText(1);
-        String join = ManagedCluster.printedCommands(cluster.run(1, "token --replace")).get(0);
+        String join = ManagedCluster.printedCommands(cluster.run(1, "token --replace"))
+                .get(0);
         lose(2);
         cluster.node(1).awaitMembers(ManagedCluster.TIMEOUT, 1);
         assertContains(cluster.setUp(2, join).errors(), "add --replace");
@@ -138,7 +140,8 @@ class ClusterRecoveryIT {
         cluster.awaitAgreement(1, 2);
         assertEquals(withoutVersion(before), withoutVersion(cluster.sharedText(1)));
         assertEquals(-1, Files.mismatch(key, cluster.key(1)));
-        cluster.node(1).await("the singleton runs", () -> cluster.node(1).shell("sam").contains("runs on"));
+        cluster.node(1)
+                .await("the singleton runs", () -> cluster.node(1).shell("sam").contains("runs on"));
 
         cluster.run(1, "rotate-key");
         cluster.run(1, "rollback 4");
