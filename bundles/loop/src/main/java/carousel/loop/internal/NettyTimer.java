@@ -14,6 +14,9 @@ final class NettyTimer implements LoopTimer, Runnable {
     /** Longer delays are capped at this value, so that adding them to the clock cannot overflow. */
     private static final long MAX_DELAY_NANOS = Long.MAX_VALUE / 4;
 
+    /** A cancelled timer with a longer delay leaves the queue, where it would keep a stopped bundle's classes alive. */
+    private static final long LONG_DELAY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final NodeEventLoop loop;
     private final Runnable task;
 
@@ -21,6 +24,7 @@ final class NettyTimer implements LoopTimer, Runnable {
     private long deadlineNanos;
     private @Nullable ScheduledFuture<?> queued;
     private long queuedNanos;
+    private boolean isQueuedForLong;
 
     NettyTimer(NodeEventLoop loop, Runnable task) {
         this.loop = loop;
@@ -49,6 +53,11 @@ final class NettyTimer implements LoopTimer, Runnable {
     public void cancel() {
         checkThread();
         running = false;
+        ScheduledFuture<?> pending = queued;
+        if (pending != null && isQueuedForLong) {
+            pending.cancel(false);
+            queued = null;
+        }
     }
 
     @Override
@@ -74,6 +83,7 @@ final class NettyTimer implements LoopTimer, Runnable {
 
     private void queue(long now) {
         queuedNanos = deadlineNanos;
+        isQueuedForLong = deadlineNanos - now > LONG_DELAY_NANOS;
         queued = loop.netty().schedule(this, deadlineNanos - now, TimeUnit.NANOSECONDS);
     }
 
