@@ -8,11 +8,14 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Browser;
 import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.ShellConnection;
 import carousel.itests.fixture.Soak;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -206,6 +209,95 @@ class ConsoleIT {
                 "another node runs the singleton",
                 NamespaceRing.TIMEOUT,
                 () -> page.text().matches(".*shop (?!" + owner + ")node\\d . running.*"));
+    }
+
+    /** Returns what {@code bin/carousel} does on a node. */
+    private static ProgramRun carousel(int node, String command, String... arguments) throws Exception {
+        List<String> line = new ArrayList<>(List.of(
+                System.getProperty("full.dir") + "/bin/carousel",
+                command,
+                "--state=" + ring.node(node).state()));
+        line.addAll(List.of(arguments));
+        return ProgramRun.of(directory, line);
+    }
+
+    /** Waits until the status, the doctor, the metrics and the page of node 2 all have a critical problem. */
+    private static void awaitEverywhere(String message, String labels) throws InterruptedException {
+        page.awaitText("\u2715 " + message);
+        Await.untilAsserted("all views have " + message, NamespaceRing.TIMEOUT, () -> {
+            try (ShellConnection shell = new ShellConnection(ring.node(2).state())) {
+                for (String command : List.of("cluster status", "cluster status --check", "doctor")) {
+                    ShellConnection.Result result = shell.execute(command);
+                    assertTrue(result.output().contains("CRITICAL: " + message), result::toString);
+                    assertFalse(result.output().contains("No faults"), result::toString);
+                    assertEquals(command.equals("cluster status") ? 0 : 2, result.status(), result::toString);
+                }
+            }
+            String metrics = ring.cluster().run("exec", "2", "python3", "-c", DoctorIT.SCRAPE);
+            assertTrue(metrics.contains("carousel_problem{" + labels + "} 1.0"), metrics);
+        });
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void allViewsListAServiceThatIsDown() throws Exception {
+        page.press("overview");
+        for (int id = 2; id <= 4; id++) {
+            ring.node(id).shell("sam stop shop");
+        }
+        awaitEverywhere(
+                "Singleton shop runs on no reachable node.",
+                "kind=\"singleton_down\",level=\"critical\",node_name=\"\",subject=\"shop\"");
+        page.awaitText("Service down");
+        page.awaitText("shop Singleton \u2715 no node");
+        page.awaitText("Application worker has failed.");
+        page.awaitText("The problems of node1 (id 1) are not listed.");
+        assertFalse(page.text().contains(ConsoleWorkloads.SECRET));
+        page.inspect("service-down");
+        ProgramRun check = carousel(3, "cluster", "status", "--check");
+        assertEquals(2, check.status(), check::toString);
+        assertTrue(check.output().startsWith("CAROUSEL CRITICAL - "), check::toString);
+        ProgramRun mistyped = carousel(3, "cluster", "status", "--check", "--no-such-option");
+        assertEquals(3, mistyped.status(), mistyped::toString);
+        assertTrue(mistyped.output().startsWith("CAROUSEL UNKNOWN - "), mistyped::toString);
+        for (int id = 2; id <= 4; id++) {
+            ring.node(id).shell("sam start shop");
+        }
+        page.awaitText("shop Singleton \u2713 node");
+
+        ring.node(4).shell("bundle:stop carousel.service.sam");
+        awaitEverywhere(
+                "node4 (id 4): The section sam needs the bundle carousel.service.sam, which is not running.",
+                "kind=\"bundle_down\",level=\"critical\",node_name=\"node4\",subject=\"carousel.service.sam\"");
+        ring.node(4).shell("bundle:start carousel.service.sam");
+        Await.until(
+                "the problem is gone", NamespaceRing.TIMEOUT, () -> !page.text().contains("needs the bundle"));
+    }
+
+    @Test
+    @Soak.Slice4
+    @Order(Order.DEFAULT + 1)
+    void overviewAndStatusShowTheMaintenanceModes() throws Exception {
+        page.press("overview");
+        ring.node(3).shell("sam start shop");
+        // --force ignores the Corosync daemon.
+        for (String change : List.of("move shop node3", "freeze shop", "standby node4")) {
+            Await.untilAsserted(
+                    change, NamespaceRing.TIMEOUT, () -> ring.node(3).shell("cluster " + change + " --force"));
+        }
+        page.awaitText("shop Singleton \u2713 node3 frozen prefers node3");
+        page.awaitText("node4 4 \u2713 member standby");
+        page.awaitText("In standby: node4.");
+        page.inspect("maintenance");
+        String status = ring.node(2).shell("cluster status");
+        assertTrue(status.contains("Maintenance: node4 is in standby; shop is frozen; shop prefers node3."), status);
+        for (String change : List.of("unstandby node4", "unfreeze shop", "move shop --clear", "disable shop")) {
+            ring.node(3).shell("cluster " + change + " --force");
+        }
+        page.awaitText("shop Singleton ! no node disabled");
+        page.awaitText("Singleton shop is disabled and runs on no node.");
+        ring.node(3).shell("cluster enable shop --force");
+        page.awaitText("shop Singleton \u2713 node");
     }
 
     @Test
