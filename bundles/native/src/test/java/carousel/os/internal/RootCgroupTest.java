@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,20 +17,32 @@ class RootCgroupTest {
     @TempDir
     private Path files;
 
+    private RootCgroup rootCgroup() throws Exception {
+        String memberships = "3:cpuset:/\n2:cpu,cpuacct:/old.service\n0::/system.slice/new.service\n";
+        return new RootCgroup(files, Files.writeString(files.resolve("memberships"), memberships));
+    }
+
+    @AfterEach
+    void forgetOrigin() {
+        System.clearProperty(RootCgroup.ORIGIN_PROPERTY);
+    }
+
     @Test
     void entersCpuControllerOfCgroupV1() throws Exception {
         Files.createDirectory(files.resolve("cpu"));
         Files.createFile(files.resolve("cpu/cpu.rt_runtime_us"));
         Path members = Files.createFile(files.resolve("cpu/cgroup.procs"));
-        assertTrue(new RootCgroup(files).enter());
+        assertTrue(rootCgroup().enter());
         assertEquals(PROCESS, Files.readString(members));
+        assertEquals(files + "/cpu/old.service", System.getProperty(RootCgroup.ORIGIN_PROPERTY));
     }
 
     @Test
     void entersRootOfCgroupV2() throws Exception {
         Path members = Files.createFile(files.resolve("cgroup.procs"));
-        assertTrue(new RootCgroup(files).enter());
+        assertTrue(rootCgroup().enter());
         assertEquals(PROCESS, Files.readString(members));
+        assertEquals(files + "/system.slice/new.service", System.getProperty(RootCgroup.ORIGIN_PROPERTY));
     }
 
     @Test
