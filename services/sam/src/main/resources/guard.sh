@@ -1,5 +1,6 @@
 # Guards an application: sends it signals, and kills all its processes when the node is gone or a singleton's lease has
-# ended. The processes of the application have $1 and this shell's pid in their environment. Lines of standard input:
+# ended. The processes of the application have $1 and this shell's pid in their environment. $2 and this pid
+# name the application's cgroup, and $3 is its systemd unit; both may be empty. Lines of standard input:
 #   SIGNAL PROCESS       sends a signal to an instance and its process group
 #   group PROCESS        an instance has started
 #   left PROCESS         it has exited; kills the rest of its group
@@ -13,13 +14,41 @@
 #   end                  nothing is left to guard
 #   tick PROCESS         a timer of this script has expired
 mark=CAROUSEL_SAM_GUARD=$1$$
+reaper_mark=CAROUSEL_SAM_REAPER=$1$$
+cgroup=${2:+$2$$}
+unit=${3:-}
 group=0
 patience=
+# Read it now, because the disk may be stalled when it is needed.
+[ -z "$unit" ] || . "${0%/*}/.unit.sh"
 exec 3<&0
 trap '' PIPE
 
+kill_cgroup() {
+    [ -d "$cgroup" ] || return
+    if [ -e "$cgroup/cgroup.kill" ]; then
+        echo 1 > "$cgroup/cgroup.kill"
+        return
+    fi
+    # Before Linux 5.14. Frozen processes cannot fork, but can be killed.
+    echo 1 > "$cgroup/cgroup.freeze"
+    for pass in 1 2 3; do
+        for process in $(grep -hr --include=cgroup.procs . "$cgroup"); do
+            kill -s KILL "$process"
+        done
+    done
+    echo 0 > "$cgroup/cgroup.freeze"
+}
+
 end_all() {
+    # A subreaper kills all descendants when the main process has died.
     [ "$group" = 0 ] || kill -s KILL -- "-$group"
+    [ -z "$unit" ] || kill_unit
+    kill_cgroup
+    for file in $(grep -lzxF -e "$reaper_mark" /proc/[0-9]*/environ); do
+        process=${file#/proc/}
+        kill -s TERM "${process%/environ}"
+    done
     # what has left the group; at least twice, for what was just being started
     for pass in 1 2 3 4 5; do
         files=$(grep -lzxF -e "$mark" /proc/[0-9]*/environ)
@@ -144,6 +173,11 @@ while read -r word value extra; do
 done 2> /dev/null
 trap - EXIT
 [ "$word" = end ] || end_all 2> /dev/null
+if [ -d "$cgroup" ]; then
+    kill_cgroup
+    rmdir "$cgroup"/*/
+    rmdir "$cgroup"
+fi 2> /dev/null
 # Stops the timers, which are in this shell's process group.
 trap '' TERM
 kill -s TERM -- "-$$" 2> /dev/null

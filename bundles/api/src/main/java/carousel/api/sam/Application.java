@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param user the name or id of the user who runs the application, with a clean environment; empty for the node's user
  * @param group the name or id of the primary group; empty for that of {@code user}
  * @param isSingleton whether only one quorate node of those that have the application runs it at a time
+ * @param unit the systemd service that the node starts instead of a command, such as {@code nginx.service}; empty for
+ *     none. With a unit, {@code command} is empty
+ * @param limits the limits of memory and tasks
  */
 public record Application(
         String name,
@@ -47,10 +50,53 @@ public record Application(
         boolean hasSpare,
         String user,
         String group,
-        boolean isSingleton) {
+        boolean isSingleton,
+        String unit,
+        ResourceLimits limits) {
 
     /** The default for {@link #stopTimeoutMillis}: 5 seconds. */
     public static final long STOP_TIMEOUT_MILLIS = 5000;
+
+    /** Creates the settings of an application that runs a command without limits of its own. */
+    public Application(
+            String name,
+            List<String> command,
+            @Nullable Path workingDirectory,
+            Map<String, String> environment,
+            Health health,
+            long intervalMillis,
+            long startTimeoutMillis,
+            Recovery recovery,
+            boolean needsQuorum,
+            boolean publishesKeys,
+            String warningSignal,
+            long stopTimeoutMillis,
+            RestartRules restarts,
+            boolean hasSpare,
+            String user,
+            String group,
+            boolean isSingleton) {
+        this(
+                name,
+                command,
+                workingDirectory,
+                environment,
+                health,
+                intervalMillis,
+                startTimeoutMillis,
+                recovery,
+                needsQuorum,
+                publishesKeys,
+                warningSignal,
+                stopTimeoutMillis,
+                restarts,
+                hasSpare,
+                user,
+                group,
+                isSingleton,
+                "",
+                ResourceLimits.NONE);
+    }
 
     /** Creates the settings of an application that runs as the node's user and is not a singleton. */
     public Application(
@@ -108,6 +154,20 @@ public record Application(
                 STOP_TIMEOUT_MILLIS,
                 RestartRules.DEFAULT,
                 false);
+    }
+
+    /** Returns the default settings for a systemd service, such as {@code nginx.service}. */
+    public static Application ofUnit(String name, String unit) {
+        Builder builder = new Builder(of(name, List.of()));
+        builder.unit = unit;
+        return builder.build();
+    }
+
+    /** Returns a copy with different limits. */
+    public Application withLimits(ResourceLimits newLimits) {
+        Builder builder = new Builder(this);
+        builder.limits = newLimits;
+        return builder.build();
     }
 
     /** Returns a copy with a different health check and interval. */
@@ -197,6 +257,8 @@ public record Application(
         private String user;
         private String group;
         private boolean isSingleton;
+        private String unit;
+        private ResourceLimits limits;
 
         Builder(Application before) {
             this.before = before;
@@ -210,6 +272,8 @@ public record Application(
             user = before.user;
             group = before.group;
             isSingleton = before.isSingleton;
+            unit = before.unit;
+            limits = before.limits;
         }
 
         Application build() {
@@ -230,7 +294,9 @@ public record Application(
                     hasSpare,
                     user,
                     group,
-                    isSingleton);
+                    isSingleton,
+                    unit,
+                    limits);
         }
     }
 }

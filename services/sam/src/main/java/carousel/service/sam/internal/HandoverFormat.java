@@ -3,6 +3,7 @@ package carousel.service.sam.internal;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.service.sam.internal.application.ApplicationSnapshot;
 import carousel.service.sam.internal.config.ApplicationKeys;
+import carousel.service.sam.internal.host.ReapedProcess;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,7 +33,10 @@ final class HandoverFormat {
         if (snapshot.stateAfter() != null) {
             entries.put("stateAfter", snapshot.stateAfter().name());
         }
-        if (snapshot.process() != null) {
+        if (snapshot.process() instanceof ReapedProcess reaped) {
+            entries.put("process", reaped.reaper());
+            entries.put("mainPid", reaped.pid());
+        } else if (snapshot.process() != null) {
             entries.put("process", snapshot.process());
         }
         if (snapshot.guard() != null) {
@@ -54,13 +58,20 @@ final class HandoverFormat {
                 entries.get("shownId") instanceof Long publishedPid ? publishedPid : 0,
                 entries.get("number") instanceof Integer number ? number : 0,
                 entries.get("data") instanceof ByteBuffer data ? data : ApplicationSnapshot.NONE.data(),
-                entries.get("process") instanceof Process process ? process : null,
+                process(entries),
                 entries.get("guard") instanceof Process guard ? guard : null,
                 Boolean.TRUE.equals(entries.get("isWatched")),
                 entries.get("failures") instanceof Integer failures ? failures : 0,
                 entries.get("restarts") instanceof Long restarts ? restarts : 0,
                 entries.get("lastFailure") instanceof String failure ? failure : "");
         return new Handover(name, settings, Boolean.TRUE.equals(entries.get("isConfigured")), snapshot);
+    }
+
+    private static @Nullable Process process(Map<String, Object> entries) {
+        if (!(entries.get("process") instanceof Process process)) {
+            return null;
+        }
+        return entries.get("mainPid") instanceof Long mainPid ? new ReapedProcess(process, mainPid) : process;
     }
 
     private static @Nullable State state(@Nullable Object name) {

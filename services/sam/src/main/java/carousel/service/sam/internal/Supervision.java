@@ -74,5 +74,6 @@ final class Supervision {
     void close() {
         singletons.close();
         probes.close();
+        host.close();
     }
 }

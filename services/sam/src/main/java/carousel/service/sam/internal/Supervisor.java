@@ -123,6 +123,11 @@ final class Supervisor implements ChildAcceptor {
         }
     }
 
+    private void defer(Application application, String problem) {
+        String name = application.name();
+        deferred.put(name, new DeferredApplication(application, problem, context, () -> retry(name)));
+    }
+
     private void cancelRetries() {
         deferred.values().forEach(DeferredApplication::cancel);
         deferred.clear();
@@ -135,6 +140,10 @@ final class Supervisor implements ChildAcceptor {
             return;
         }
         waiting.cancel();
+        if (named(name).filter(SupervisedApplication::isFrozen).isPresent()) { // the settings would restart it
+            defer(waiting.settings(), rejected.getOrDefault(name, ""));
+            return;
+        }
         String problem = apply(waiting.settings());
         if (problem == null) {
             LOG.info("Application {} can now run on this node.", name);
@@ -164,7 +173,7 @@ final class Supervisor implements ChildAcceptor {
         }
         String problem = context.host().problem(application);
         if (problem != null) {
-            deferred.put(name, new DeferredApplication(application, problem, context, () -> retry(name)));
+            defer(application, problem);
             return problem;
         }
         configured.add(name);
@@ -220,6 +229,11 @@ final class Supervisor implements ChildAcceptor {
             checked = ApplicationKeys.parse(ApplicationKeys.of(application), java);
         } catch (IllegalArgumentException e) {
             throw invalidApplication(name, String.valueOf(e.getMessage()));
+        }
+        if (!checked.unit().isEmpty()
+                && applications().stream()
+                        .anyMatch(other -> other.settings().unit().equals(checked.unit()))) {
+            throw invalidApplication(name, "another application has the same unit");
         }
         check(checked);
         start(checked, ApplicationSnapshot.NONE);

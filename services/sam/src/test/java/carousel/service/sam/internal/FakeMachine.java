@@ -6,6 +6,7 @@ import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
 import carousel.sam.protocol.Frame;
 import carousel.service.sam.internal.application.SupervisorContext;
+import carousel.service.sam.internal.host.ExitReport;
 import carousel.service.sam.internal.host.HealthProbes;
 import carousel.service.sam.internal.host.ProcessHost;
 import carousel.service.sam.internal.io.Child;
@@ -44,6 +45,16 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     boolean isQuorate;
     boolean isHealthy;
     boolean canCheck = true;
+
+    /** The number of leftover processes that survive SIGKILL. */
+    int unkillable;
+
+    ExitReport exitReport = ExitReport.NONE;
+
+    /** Whether the unit has processes. They survive a kill, but not the stop of a stray copy. */
+    boolean isUnitRunning;
+
+    String autostart = "";
     boolean lacksThreads;
 
     /** The duration of a health check. */
@@ -118,7 +129,7 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     }
 
     @Override
-    public Process startGuard(String name) {
+    public Process startGuard(Application application) {
         FakeProcess guard = start(this::guardReads);
         guards.add(guard.pid());
         return guard;
@@ -141,7 +152,29 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
 
     @Override
     public int killLeftovers(String name, long spareId) {
-        return 0;
+        return unkillable;
+    }
+
+    @Override
+    public ExitReport inspect(String name, long guardId, int instance, Process process) {
+        return exitReport;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> killUnit(Application application) {
+        return CompletableFuture.completedFuture(!isUnitRunning);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> stopStrayUnit(Application application) {
+        boolean wasRunning = isUnitRunning;
+        isUnitRunning = false;
+        return CompletableFuture.completedFuture(wasRunning);
+    }
+
+    @Override
+    public CompletableFuture<String> unitAutostart(Application application) {
+        return CompletableFuture.completedFuture(autostart);
     }
 
     @Override

@@ -12,12 +12,13 @@ import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
 import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.host.ExitReport;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Tests a host that lacks a program for a while, or cannot run health checks. */
+/** Tests a host that lacks a program for a while, cannot run health checks, or cannot kill processes. */
 class HostTroubleTest {
     private static final Application FIRST = Application.of("app", List.of("first"));
     private static final Application SECOND = Application.of("app", List.of("second"));
@@ -140,5 +141,59 @@ class HostTroubleTest {
         machine.loop.advanceMillis(50_000);
         assertEquals(List.of(), machine.signals);
         assertEquals(List.of("application_unchecked"), problemKinds());
+    }
+
+    @Test
+    void instanceEndsOnlyWhenItsLastProcessIsGone() {
+        configure(FIRST);
+        machine.unkillable = 1;
+        CompletableFuture<Void> restarted = supervisor.restart("app");
+        machine.loop.advanceMillis(100_000);
+        assertFalse(restarted.isDone());
+        assertEquals(State.STOPPING, status().state());
+        assertEquals(List.of("application_unkillable"), problemKinds());
+        machine.unkillable = 0;
+        machine.loop.advanceMillis(1000);
+        assertTrue(restarted.isDone());
+        assertEquals(2, status().instance());
+    }
+
+    @Test
+    void failureNamesTheExhaustedResource() {
+        configure(FIRST);
+        machine.exitReport = new ExitReport(0, true, false);
+        machine.exitLastInstance(137);
+        assertEquals("was killed by signal 9 after it ran out of memory", status().lastFailure());
+    }
+
+    @Test
+    void unitIsStartingUntilItIsActiveAndEndsOnlyWhenItsProcessesAreGone() {
+        configure(Application.ofUnit("app", "web.service"));
+        machine.loop.advanceMillis(1000);
+        assertEquals(State.STARTING, status().state());
+        machine.isHealthy = true;
+        machine.isUnitRunning = true;
+        machine.loop.advanceMillis(100);
+        assertEquals(State.RUNNING, status().state());
+        machine.exitLastInstance(3);
+        machine.loop.advanceMillis(100_000);
+        assertEquals(State.STOPPING, status().state());
+        machine.isUnitRunning = false;
+        machine.loop.advanceMillis(1000);
+        assertEquals(2, status().instance());
+        assertEquals("exited, because web.service has failed", status().lastFailure());
+    }
+
+    @Test
+    void standbyNodeStopsACopyOfTheUnitAndReportsItsAutomaticStart() {
+        machine.autostart = "web.service is enabled at boot.";
+        configure(Application.ofUnit("app", "web.service").asSingleton());
+        machine.isUnitRunning = true;
+        machine.loop.advanceMillis(2000);
+        assertFalse(machine.isUnitRunning);
+        assertEquals(List.of("unit_starts_by_itself"), problemKinds());
+        machine.autostart = "";
+        machine.loop.advanceMillis(30_000);
+        assertEquals(List.of(), problemKinds());
     }
 }

@@ -1,5 +1,6 @@
 package carousel.service.sam.internal.application;
 
+import carousel.service.sam.internal.host.ReapedProcess;
 import carousel.text.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -32,11 +33,11 @@ final class ExitWatch {
     }
 
     /**
-     * Stops watching. The JDK keeps the future for as long as the process runs, so it is completed normally: the stack
-     * trace of a cancellation would keep this bundle's classes in memory.
+     * Stops watching. The JDK keeps the future and its result for as long as the process runs. The result must
+     * therefore not refer to this bundle's classes, as the stack trace of a cancellation would.
      */
     void close() {
         isOver = true;
-        exit.complete(process);
+        exit.complete(process instanceof ReapedProcess reaped ? reaped.reaper() : process);
     }
 }

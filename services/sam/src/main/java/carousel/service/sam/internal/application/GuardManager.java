@@ -1,5 +1,6 @@
 package carousel.service.sam.internal.application;
 
+import carousel.api.sam.Application;
 import carousel.service.sam.internal.host.Guard;
 import carousel.service.sam.internal.host.GuardLease;
 import carousel.service.sam.internal.singleton.Permit;
@@ -11,7 +12,7 @@ final class GuardManager {
     /** How long the guard process lets an application run while its supervisor is being replaced. */
     private static final int HANDOVER_TIMEOUT_SECONDS = 30;
 
-    private final String name;
+    private final Application settings;
     private final SupervisorContext context;
     private final Runnable lost;
     private @Nullable Guard guard;
@@ -23,11 +24,10 @@ final class GuardManager {
     /**
      * Creates a manager without starting a guard.
      *
-     * @param name the application's name
      * @param lost called if the guard exits unexpectedly; without a guard the application could outlive the node
      */
-    GuardManager(String name, SupervisorContext context, Runnable lost) {
-        this.name = name;
+    GuardManager(Application settings, SupervisorContext context, Runnable lost) {
+        this.settings = settings;
         this.context = context;
         this.lost = lost;
     }
@@ -39,7 +39,7 @@ final class GuardManager {
 
     /** Returns the guard, starting one if necessary. */
     Guard getOrStart() throws IOException {
-        return guard == null ? watch(context.host().startGuard(name)) : guard;
+        return guard == null ? watch(context.host().startGuard(settings)) : guard;
     }
 
     /** Returns a guard that holds the lease of a singleton's next instance, starting one if necessary. */
@@ -81,12 +81,6 @@ final class GuardManager {
     void poll() {
         if (exitWatch != null) {
             exitWatch.poll();
-        }
-    }
-
-    void instanceExited(Process instance) {
-        if (guard != null) {
-            guard.instanceExited(instance);
         }
     }
 

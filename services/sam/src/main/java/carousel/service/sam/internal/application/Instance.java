@@ -1,23 +1,27 @@
 package carousel.service.sam.internal.application;
 
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
+import carousel.service.sam.internal.host.ExitReport;
 import carousel.service.sam.internal.host.Guard;
+import carousel.service.sam.internal.host.ReapedProcess;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One process of an application, from its start to its exit. Use only on the supervisor's event loop. */
+/** One run of an application, until its last process has exited. Use only on the supervisor's event loop. */
 public final class Instance {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
@@ -26,13 +30,8 @@ public final class Instance {
 
     private static final int PROBES_PER_INTERVAL = 2;
 
-    /** Java reports a process that was killed by signal N with the exit status 128 + N. */
-    private static final int SIGNAL_STATUS_BASE = 128;
-
-    private static final int MAX_SIGNAL = 64;
-
-    /** CHLD, CONT, STOP, TSTP, TTIN, TTOU, URG and WINCH never terminate a process. */
-    private static final Set<Integer> HARMLESS_SIGNALS = Set.of(17, 18, 19, 20, 21, 22, 23, 28);
+    /** The period of the checks that wait for a systemd unit without a health check to become active. */
+    private static final long UNIT_PROBE_MILLIS = 100;
 
     private static final String NO_QUORUM = "was stopped because quorum was lost";
 
@@ -52,7 +51,10 @@ public final class Instance {
 
         ByteBuffer data();
 
-        /** Called when the process has exited. */
+        /** Returns the pid of the spare process, or 0. */
+        long spareId();
+
+        /** Called when all processes have exited. */
         void exited(Instance instance);
     }
 
@@ -76,6 +78,10 @@ public final class Instance {
     private long probedNanos;
     private boolean isProbing;
     private String checkProblem = "";
+    private ExitReport report = ExitReport.NONE;
+
+    /** Null until the main process has exited. */
+    private @Nullable Cleanup cleanup;
 
     /** Why the supervisor is terminating the instance as failed; empty if it is not. */
     private String fault = "";
@@ -93,17 +99,77 @@ public final class Instance {
         this.nextProbe = loop.newTimer(this::probe);
         this.startedNanos = loop.nanoTime();
         guard.guard(process);
-        this.exit = new ExitWatch(process, context, () -> owner.exited(this));
+        this.exit = new ExitWatch(process, context, this::mainExited);
     }
 
     /** Notices an exit that the JDK has not reported. */
     void poll() {
         exit.poll();
+        if (process instanceof ReapedProcess reaped && reaped.isAlive() && reaped.hasMainExited()) {
+            mainExited(); // the subreaper still waits for other processes
+        }
+    }
+
+    private void mainExited() {
+        if (cleanup != null) {
+            return;
+        }
+        boolean isUnrequested = !isStopping;
+        isStopping = true;
+        killNanos = loop.nanoTime();
+        deadline.cancel();
+        nextProbe.cancel();
+        report = context.host().inspect(settings.name(), guard.pid(), number, process);
+        guard.instanceExited(process);
+        cleanup = new Cleanup(settings, context, process, owner::spareId, () -> allExited(isUnrequested));
+        cleanup.run();
+    }
+
+    private void allExited(boolean isUnrequested) {
+        if (isUnrequested && ExitReason.isBackgrounded(process.exitValue(), report)) {
+            LOG.warn(
+                    "The command of application {} seems to go into the background: it exited with status 0 and left"
+                            + " processes running, which were killed. Keep it in the foreground, as nginx does with"
+                            + " -g \"daemon off;\", or name its systemd service with the key unit.",
+                    settings.name());
+        } else if (report.leftovers() > 0) {
+            LOG.info(
+                    "Application {} left {} processes running, which were killed.",
+                    settings.name(),
+                    report.leftovers());
+        }
+        owner.exited(this);
+    }
+
+    /** Returns whether the main process has exited, while others may remain. */
+    boolean hasMainExited() {
+        return cleanup != null;
+    }
+
+    /** Returns the faults that the application's state does not show. */
+    List<Problem> problems() {
+        if (cleanup != null && cleanup.isOverdue()) {
+            return List.of(new Problem(
+                    Severity.CRITICAL,
+                    "application_unkillable",
+                    settings.name(),
+                    "Processes of application " + settings.name() + " have not exited after SIGKILL.",
+                    "It does not restart or move until they are gone. Check its disks, or reboot the node."));
+        }
+        if (checkProblem.isEmpty()) {
+            return List.of();
+        }
+        return List.of(new Problem(
+                Severity.WARNING,
+                "application_unchecked",
+                settings.name(),
+                "The health check of application " + settings.name() + " cannot be run: " + checkProblem + ".",
+                "The node notices no failure other than an exit until you correct this."));
     }
 
     /** Starts the health checks and the start timeout of a new process. */
     void started() {
-        if (settings.health() instanceof Health.Alive) {
+        if (settings.health() instanceof Health.Alive && !isProbed()) {
             startMonitoring();
             return;
         }
@@ -120,7 +186,9 @@ public final class Instance {
     }
 
     private boolean isProbed() {
-        return !(settings.health() instanceof Health.Alive || settings.health() instanceof Health.Heartbeat);
+        return settings.health() instanceof Health.Alive
+                ? !settings.unit().isEmpty() && !wasReady
+                : !(settings.health() instanceof Health.Heartbeat);
     }
 
     /** Resumes monitoring a process that the previous supervisor started. */
@@ -138,6 +206,9 @@ public final class Instance {
     void detach() {
         isStopping = true;
         exit.close();
+        if (cleanup != null) {
+            cleanup.cancel();
+        }
         deadline.cancel();
         nextProbe.cancel();
     }
@@ -187,15 +258,8 @@ public final class Instance {
 
     /** Describes why the exited process counts as failed. */
     String failure() {
-        if (!fault.isEmpty()) {
-            return fault;
-        }
-        int status = process.exitValue();
-        int signal = status - SIGNAL_STATUS_BASE;
-        // Java reports death by signal N as status 128 + N, so a normal exit with that status looks the same.
-        return signal > 0 && signal <= MAX_SIGNAL && !HARMLESS_SIGNALS.contains(signal)
-                ? "was killed by signal " + signal
-                : "exited with status " + status;
+        return (fault.isEmpty() ? ExitReason.of(settings, process.exitValue(), report) : fault)
+                + ExitReason.shortage(report);
     }
 
     /**
@@ -259,11 +323,6 @@ public final class Instance {
                 (isHealthy, failure) -> context.onLoop(() -> probed(failure == null && isHealthy, failure)));
     }
 
-    /** Returns why the node could not run the latest health check, or an empty string if it could. */
-    String checkProblem() {
-        return checkProblem;
-    }
-
     /** Extends the deadline, because a check that did not run shows nothing about the application. */
     private void checkNotRun(String reason) {
         boolean isNew = checkProblem.isEmpty();
@@ -303,8 +362,13 @@ public final class Instance {
                 startMonitoring();
             }
         }
+        if (!isProbed()) {
+            return;
+        }
         // The period is measured between the starts of two probes, so that a slow probe does not delay the next one.
-        long periodNanos = TimeUnit.MILLISECONDS.toNanos(settings.intervalMillis()) / PROBES_PER_INTERVAL;
+        long periodNanos = settings.intervalMillis() == 0
+                ? TimeUnit.MILLISECONDS.toNanos(UNIT_PROBE_MILLIS)
+                : TimeUnit.MILLISECONDS.toNanos(settings.intervalMillis()) / PROBES_PER_INTERVAL;
         nextProbe.start(Math.max(0, probedNanos + periodNanos - loop.nanoTime()));
     }
 
@@ -367,6 +431,8 @@ public final class Instance {
     void kill() {
         isStopping = true;
         killNanos = loop.nanoTime();
-        guard.signal("KILL", process);
+        if (cleanup == null) {
+            guard.signal("KILL", process);
+        }
     }
 }

@@ -3,7 +3,6 @@ package carousel.service.sam.internal.application;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
@@ -41,6 +40,7 @@ public final class SupervisedApplication implements Instance.Owner {
     private final ApplicationPublisher statusPublisher;
     private final GuardManager guards;
     private final SpareProcess spare;
+    private final UnitWatch unitWatch;
     private final RestartBackoff failures;
     private final LoopTimer restartTimer;
     private final List<CompletableFuture<Void>> pendingStops = new ArrayList<>();
@@ -69,7 +69,8 @@ public final class SupervisedApplication implements Instance.Owner {
         this.settings = settings;
         this.context = context;
         this.statusPublisher = new ApplicationPublisher(settings, context);
-        this.guards = new GuardManager(settings.name(), context, this::guardLost);
+        this.guards = new GuardManager(settings, context, this::guardLost);
+        this.unitWatch = new UnitWatch(settings, context);
         this.spare = new SpareProcess(settings, context.host());
         this.failures = new RestartBackoff(settings.restarts(), snapshot.failures());
         this.restartTimer = context.loop().newTimer(this::relaunch);
@@ -87,7 +88,8 @@ public final class SupervisedApplication implements Instance.Owner {
     public ApplicationStatus status(SingletonStatus placement) {
         // After a pause, the guard has stopped the instance before this event loop handles the exit.
         boolean hasLostLease = permit != null && permit.lease().hasEnded();
-        State state = hasLostLease ? State.STOPPING : statusPublisher.state();
+        boolean isEnding = hasLostLease || (instance != null && instance.hasMainExited());
+        State state = isEnding ? State.STOPPING : statusPublisher.state();
         return new ApplicationStatus(
                 settings.name(),
                 state == State.STANDBY && !context.isQuorate().getAsBoolean() ? State.WAITING_FOR_QUORUM : state,
@@ -102,23 +104,19 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Returns the faults that the state does not show. */
     public List<Problem> problems() {
-        String checkProblem = instance == null ? "" : instance.checkProblem();
-        if (checkProblem.isEmpty()) {
-            return List.of();
+        List<Problem> problems = new ArrayList<>(unitWatch.problems());
+        if (instance != null) {
+            problems.addAll(instance.problems());
         }
-        return List.of(new Problem(
-                Severity.WARNING,
-                "application_unchecked",
-                settings.name(),
-                "The health check of application " + settings.name() + " cannot be run: " + checkProblem + ".",
-                "The node notices no failure other than an exit until you correct this."));
+        return problems;
     }
 
     // ---- requests and events
 
-    /** Checks the processes. Call it periodically. */
+    /** Checks the processes. Call it once per second. */
     public void poll() {
         guards.poll();
+        unitWatch.poll(instance != null);
         if (instance != null) {
             instance.poll();
         }
@@ -176,6 +174,7 @@ public final class SupervisedApplication implements Instance.Owner {
             return CompletableFuture.completedFuture(null);
         }
         stateAfter = next;
+        spare.kill();
         if (timeoutMillis == 0) {
             present.kill();
         } else {
@@ -412,11 +411,6 @@ public final class SupervisedApplication implements Instance.Owner {
             stateAfter = State.STANDBY;
         }
         closePermit();
-        guards.instanceExited(ended.process());
-        int leftovers = context.host().killLeftovers(settings.name(), spare.pid());
-        if (leftovers > 0) {
-            LOG.info("Application {} left {} processes running, which were killed.", settings.name(), leftovers);
-        }
         State next = stateAfter;
         stateAfter = null;
         if (next != null) {
@@ -473,6 +467,11 @@ public final class SupervisedApplication implements Instance.Owner {
     @Override
     public ApplicationPublisher statusPublisher() {
         return statusPublisher;
+    }
+
+    @Override
+    public long spareId() {
+        return spare.pid();
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between the keys of a {@code sam.application} section and an {@link Application}. */
@@ -102,7 +103,13 @@ public final class ApplicationKeys {
     public static SortedMap<String, String> of(Application application) {
         SortedMap<String, String> keys = new TreeMap<>();
         keys.put("name", application.name());
-        keys.put("command", CommandArguments.join(application.command()));
+        if (!application.unit().isEmpty()) {
+            keys.put("unit", application.unit());
+        }
+        if (application.unit().isEmpty() || !application.command().isEmpty()) {
+            keys.put("command", CommandArguments.join(application.command()));
+        }
+        LimitKeys.write(application.limits(), keys);
         Path workingDirectory = application.workingDirectory();
         if (workingDirectory != null) {
             keys.put("working_dir", workingDirectory.toString());
@@ -162,7 +169,7 @@ public final class ApplicationKeys {
                     + " starting with a letter or digit");
         }
         Health health = health(keys.getOrDefault("health", "alive"));
-        return new Application(
+        Application application = new Application(
                 name,
                 command(),
                 workingDirectory(),
@@ -180,7 +187,13 @@ public final class ApplicationKeys {
                 hasSpare(),
                 account("user"),
                 account("group"),
-                isSingleton());
+                isSingleton(),
+                keys.getOrDefault("unit", ""),
+                LimitKeys.read(values));
+        if (keys.containsKey("unit")) {
+            UnitKeys.check(application);
+        }
+        return application;
     }
 
     private String account(String key) {
@@ -217,18 +230,17 @@ public final class ApplicationKeys {
     private List<String> command() {
         String line = keys.get("command");
         String mainClass = keys.get("class");
-        if ((line == null) == (mainClass == null)) {
-            throw new IllegalArgumentException("exactly one of the keys command and class must be set");
+        if (Stream.of("command", "class", "unit").filter(keys::containsKey).count() != 1) {
+            throw new IllegalArgumentException("exactly one of the keys command, class and unit must be set");
         }
-        if (line == null) {
+        if (mainClass != null) {
             boolean hasSpare = hasSpare();
-            String program = String.valueOf(mainClass);
             List<String> arguments = new ArrayList<>(java.of(
-                    hasSpare ? STANDBY : program,
+                    hasSpare ? STANDBY : mainClass,
                     keys.getOrDefault("class_path", ""),
                     CommandArguments.split(keys.getOrDefault("java_options", ""))));
             if (hasSpare) {
-                arguments.add(program);
+                arguments.add(mainClass);
             }
             arguments.addAll(CommandArguments.split(keys.getOrDefault("arguments", "")));
             return arguments;
@@ -237,6 +249,9 @@ public final class ApplicationKeys {
             if (keys.containsKey(key)) {
                 throw new IllegalArgumentException("the key " + key + " requires the key class");
             }
+        }
+        if (line == null) {
+            return List.of();
         }
         List<String> arguments = CommandArguments.split(line);
         if (arguments.isEmpty()) {

@@ -33,6 +33,7 @@ public final class ConfigurationSection {
         List<Application> applications = new ArrayList<>();
         SortedMap<String, String> rejected = new TreeMap<>();
         Set<String> names = new HashSet<>();
+        Set<String> units = new HashSet<>();
         sections(all).forEach((number, keys) -> {
             String name = name(number, keys);
             try {
@@ -43,6 +44,9 @@ public final class ConfigurationSection {
                 if ((application.needsQuorum() || application.isSingleton()) && !hasQuorum) {
                     throw new IllegalArgumentException(
                             "it requires quorum, but no quorum provider is configured; set quorum.provider to corosync_votequorum");
+                }
+                if (!application.unit().isEmpty() && !units.add(application.unit())) {
+                    throw new IllegalArgumentException("another application has the same unit");
                 }
                 applications.add(application);
             } catch (IllegalArgumentException e) {

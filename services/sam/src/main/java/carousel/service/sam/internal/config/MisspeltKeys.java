@@ -14,7 +14,8 @@ final class MisspeltKeys {
     private static final Set<String> KEYS = new TreeSet<>(List.of(("name command class arguments class_path"
                     + " java_options working_dir health interval start_timeout recovery quorum cmap warn_signal"
                     + " stop_timeout restart_delay restart_max_delay restart_settling restart_limit final_statuses"
-                    + " spare user group singleton folder restart_pause restart_longest_pause")
+                    + " spare user group singleton folder restart_pause restart_longest_pause"
+                    + " unit memory_max tasks_max")
             .split(" ", -1)));
 
     private static final Set<String> SECTIONS = Set.of("environment");

@@ -14,7 +14,6 @@ public record Account(String name, int userId, int groupId, String home, String 
     /** The {@code PATH} of a clean environment. */
     static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    private static final String DEFERRED_VARIABLE = "CAROUSEL_SAM_VARIABLE_";
     private static final long LOOKUP_TIMEOUT_MILLIS = 5000;
     private static final int NOT_FOUND_STATUS = 2;
     private static final int PASSWD_FIELDS = 7;
@@ -86,32 +85,8 @@ public record Account(String name, int userId, int groupId, String home, String 
                 "--");
     }
 
-    /**
-     * Gives a builder a clean environment, and appends a command that runs with the application's variables.
-     *
-     * <p>Variables such as {@code LD_LIBRARY_PATH} must not affect the programs that still run as root, and must not
-     * appear in arguments, which all users can read. They are therefore passed under other names, and {@code env}
-     * restores them after the switch.
-     */
-    void appendCommand(ProcessBuilder builder, Map<String, String> variables, List<String> arguments) {
-        Map<String, String> environment = builder.environment();
-        environment.clear();
-        environment.putAll(
-                Map.of("PATH", PATH, "HOME", home, "USER", name, "LOGNAME", name, "SHELL", shell, "LANG", "C.UTF-8"));
-        if (!variables.isEmpty()) {
-            StringBuilder removals = new StringBuilder();
-            StringBuilder assignments = new StringBuilder();
-            variables.forEach((variable, value) -> {
-                String deferred = DEFERRED_VARIABLE + environment.size();
-                environment.put(deferred, variable + "=" + value);
-                removals.append("-u ").append(deferred).append(' ');
-                assignments.append(" ${").append(deferred).append('}');
-            });
-            builder.command().addAll(List.of("env", "-S", removals + "--" + assignments));
-            if (arguments.get(0).contains("=")) { // env would take the program for an assignment
-                builder.command().addAll(List.of("/usr/bin/nice", "-n", "0"));
-            }
-        }
-        builder.command().addAll(arguments);
+    /** Returns the clean environment of this user. */
+    Map<String, String> environment() {
+        return Map.of("PATH", PATH, "HOME", home, "USER", name, "LOGNAME", name, "SHELL", shell, "LANG", "C.UTF-8");
     }
 }

@@ -23,6 +23,10 @@ public final class HostRequirements {
 
     /** Runs all checks without a supervisor. Skips relative paths in the default working directory, which it owns. */
     public static @Nullable String problem(Application application) {
+        String unitProblem = unitProblem(application);
+        if (unitProblem != null) {
+            return unitProblem;
+        }
         try {
             if (!application.user().isEmpty()) {
                 account(application);
@@ -35,6 +39,10 @@ public final class HostRequirements {
             return null;
         }
         return commandProblem(application, given == null ? Path.of("/") : given);
+    }
+
+    static @Nullable String unitProblem(Application application) {
+        return application.unit().isEmpty() ? null : Systemd.problem(application.unit());
     }
 
     private static boolean hasRelativeProgram(Application application) {

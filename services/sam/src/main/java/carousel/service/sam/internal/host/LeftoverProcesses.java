@@ -6,38 +6,52 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds processes by their initial environment, even if they have left their process group. */
 final class LeftoverProcesses {
+    /** The variable that marks all descendants of an application. */
+    static final String GUARD_VARIABLE = "CAROUSEL_SAM_GUARD";
+
+    /** The variable that marks a subreaper, which must outlive those descendants. */
+    static final String REAPER_VARIABLE = "CAROUSEL_SAM_REAPER";
+
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final Path PROC = Path.of("/proc");
 
     private LeftoverProcesses() {}
 
     /**
-     * Kills all processes that have a matching environment variable.
+     * Kills all processes with a matching mark. A subreaper is told to kill its descendants instead.
      *
-     * @param variable the name of the variable
-     * @param sparedId the pid of a process to keep; 0 for none
-     * @param matches tests the value of the variable
-     * @return the number of processes killed
+     * @param sparedId the pid of a process to keep, together with its subreaper; 0 for none
+     * @param matches tests the mark
+     * @return the number of processes that were signalled
      */
-    static int kill(String variable, long sparedId, Predicate<String> matches) {
+    static int kill(long sparedId, Predicate<String> matches) {
+        long sparedParent = sparedId == 0
+                ? 0
+                : ProcessHandle.of(sparedId)
+                        .flatMap(ProcessHandle::parent)
+                        .map(ProcessHandle::pid)
+                        .orElse(0L);
         int count = 0;
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
             for (Path process : processes) {
-                String value = value(process, variable + "=");
                 long pid = Long.parseLong(process.getFileName().toString());
-                if (value != null && pid != sparedId && matches.test(value)) {
-                    boolean isKilled = ProcessHandle.of(pid)
-                            .filter(ProcessHandle::destroyForcibly)
+                if (pid == sparedId || pid == sparedParent) {
+                    continue;
+                }
+                List<String> environment = environment(process);
+                boolean isReaper = has(environment, REAPER_VARIABLE, matches);
+                if (isReaper || has(environment, GUARD_VARIABLE, matches)) {
+                    boolean isSignalled = ProcessHandle.of(pid)
+                            .filter(handle -> isReaper ? handle.destroy() : handle.destroyForcibly())
                             .isPresent();
-                    count += isKilled ? 1 : 0;
+                    count += isSignalled ? 1 : 0;
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
@@ -46,17 +60,18 @@ final class LeftoverProcesses {
         return count;
     }
 
-    private static @Nullable String value(Path process, String start) {
-        String environment;
+    private static List<String> environment(Path process) {
         try {
-            environment = new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.UTF_8);
+            return List.of(
+                    new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.UTF_8).split("\0", -1));
         } catch (IOException e) {
-            return null; // the process has exited or belongs to another user
+            return List.of(); // the process has exited or belongs to another user
         }
-        return Stream.of(environment.split("\0", -1))
-                .filter(entry -> entry.startsWith(start))
-                .findFirst()
-                .map(entry -> entry.substring(start.length()))
-                .orElse(null);
+    }
+
+    private static boolean has(List<String> environment, String variable, Predicate<String> matches) {
+        String start = variable + "=";
+        return environment.stream()
+                .anyMatch(entry -> entry.startsWith(start) && matches.test(entry.substring(start.length())));
     }
 }

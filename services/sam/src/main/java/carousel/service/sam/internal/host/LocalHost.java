@@ -35,9 +35,7 @@ public final class LocalHost implements ProcessHost {
     private static final String INSTANCE_VARIABLE = "CAROUSEL_SAM_INSTANCE";
     private static final String TOKEN_VARIABLE = "CAROUSEL_SAM_FENCING_TOKEN";
 
-    /** The variable that identifies all descendants of an application, even outside its process group. */
-    private static final String GUARD_VARIABLE = "CAROUSEL_SAM_GUARD";
-
+    private static final String GUARD_VARIABLE = LeftoverProcesses.GUARD_VARIABLE;
     private static final String OUTPUT = "output.log";
 
     /** These file names start with a dot, so they cannot collide with an application's directory. */
@@ -59,6 +57,8 @@ public final class LocalHost implements ProcessHost {
     private final Path java;
     private final Path runtimeDirectory;
     private final boolean isRoot;
+    private final Confinement confinement;
+    private final UnitScript units;
 
     /** The accounts by user and group, so that health checks and automatic restarts need no lookup. */
     private final Map<List<String>, Account> accounts = new ConcurrentHashMap<>();
@@ -72,7 +72,7 @@ public final class LocalHost implements ProcessHost {
     /** Trims output files on its own thread, so that a stalled disk cannot delay heartbeats. It exits when idle. */
     private final Executor trimmer = ThreadPools.upTo(1, "carousel-sam-output", Duration.ofSeconds(10));
 
-    /** Creates the directory, accessible only to the node's user, and unpacks the guard and the client library. */
+    /** Creates the directory, accessible only to the node's user, and unpacks the scripts and the client library. */
     public LocalHost(Path directory, Path runtimeDirectory) throws IOException {
         this.runtimeDirectory = runtimeDirectory;
         this.isRoot = Account.isNodeRoot();
@@ -84,15 +84,21 @@ public final class LocalHost implements ProcessHost {
                 Files.readAttributes(this.directory, BasicFileAttributes.class).fileKey() + "/";
         unpack("/guard.sh", GUARD_PROGRAM);
         unpack("/carousel-sam-client.jar", CLIENT);
+        confinement = new Confinement(
+                unpack("/start.sh", ".start.sh"),
+                unpack("/reaper.pl", ".reaper.pl"),
+                ApplicationCgroups.locate(Integer.toHexString(directoryId.hashCode())));
+        units = new UnitScript(unpack("/unit.sh", ".unit.sh"), runtimeDirectory.resolve("units"));
     }
 
-    private void unpack(String resource, String name) throws IOException {
+    private Path unpack(String resource, String name) throws IOException {
         try (InputStream content = open(resource)) {
             if (content == null) {
                 throw new IOException("the bundle has no " + resource);
             }
             StateFiles.update(directory.resolve(name), content.readAllBytes());
         }
+        return directory.resolve(name);
     }
 
     /**
@@ -134,8 +140,21 @@ public final class LocalHost implements ProcessHost {
         return application.user().isEmpty() ? directory.resolve(application.name()) : Path.of("/");
     }
 
+    /** Removes the cgroups that have no processes. Call it after the supervisor has stopped. */
+    public void close() {
+        confinement.prune();
+    }
+
+    UnitScript units() {
+        return units;
+    }
+
     @Override
     public @Nullable String problem(Application application) {
+        String unitProblem = HostRequirements.unitProblem(application);
+        if (unitProblem != null) {
+            return unitProblem;
+        }
         if (!application.user().isEmpty()) {
             try {
                 lookUpAccount(application);
@@ -168,8 +187,21 @@ public final class LocalHost implements ProcessHost {
                             + " Install GNU coreutils 8.31 or newer, or choose another signal.",
                     name);
         }
-        ProcessBuilder builder = command(application, application.command(), guardId)
-                .redirectErrorStream(true)
+        boolean isUnit = !application.unit().isEmpty();
+        ProcessBuilder builder = isUnit
+                ? command(application, List.of(), units.instanceCommand(application), guardId)
+                : command(
+                        application,
+                        confinement.instancePrefix(application, guardId, instance),
+                        application.command(),
+                        guardId);
+        boolean hasReaper = !isUnit && confinement.means() == Confinement.Means.SUBREAPER;
+        if (hasReaper) {
+            Map<String, String> environment = builder.environment();
+            environment.put(LeftoverProcesses.REAPER_VARIABLE, environment.remove(GUARD_VARIABLE));
+            environment.put("PERL_BADLANG", "0"); // no warning about an unknown locale
+        }
+        builder.redirectErrorStream(!hasReaper)
                 .redirectOutput(
                         ProcessBuilder.Redirect.appendTo(output(name).path().toFile()));
         if (application.hasSpare()) {
@@ -185,7 +217,10 @@ public final class LocalHost implements ProcessHost {
             }
             builder.environment().put(TOKEN_VARIABLE, Long.toString(permit.token()));
         }
-        return ChildProcesses.start(builder);
+        Process started = ChildProcesses.start(builder);
+        Process process = hasReaper ? ReapedProcess.await(started) : started;
+        confinement.started(name, guardId, instance, process);
+        return process;
     }
 
     @Override
@@ -193,12 +228,19 @@ public final class LocalHost implements ProcessHost {
         outputOffsets.put(name, output(name).sizeBytes());
     }
 
-    /** Prepares a command that runs in the application's directory and is killed with the application. Thread-safe. */
-    ProcessBuilder command(Application application, List<String> arguments, long guardId) throws IOException {
+    /** Prepares a health command. Thread-safe. */
+    ProcessBuilder checkCommand(Application application, List<String> arguments, long guardId) throws IOException {
+        return command(application, confinement.checkPrefix(application, guardId), arguments, guardId);
+    }
+
+    /** Prepares a command that runs in the application's directory and is killed with the application. */
+    private ProcessBuilder command(Application application, List<String> prefix, List<String> arguments, long guardId)
+            throws IOException {
         // setsid makes a new process group whose id is the pid.
         ProcessBuilder builder = ChildProcesses.builder(List.of("setsid"))
                 .directory(workingDirectory(application).toFile())
                 .redirectInput(new File("/dev/null"));
+        builder.command().addAll(prefix);
         Map<String, String> variables = new TreeMap<>(application.environment());
         variables.keySet().removeAll(Set.of(DIRECTORY_VARIABLE, GUARD_VARIABLE, INSTANCE_VARIABLE, TOKEN_VARIABLE));
         if (arguments.get(0).equals(java.toString())
@@ -206,16 +248,20 @@ public final class LocalHost implements ProcessHost {
             useLocaleOfNode(variables);
         }
         Path shared = switchesUser(application) ? runtimeDirectory(application.name()) : directory;
-        if (application.user().isEmpty()) {
+        if (application.user().isEmpty() && prefix.isEmpty()) {
             builder.command().addAll(arguments);
             builder.environment().putAll(variables);
+        } else if (application.user().isEmpty()) {
+            DeferredVariables.appendCommand(builder, variables, arguments);
         } else {
             Account account = account(application);
+            builder.environment().clear();
+            builder.environment().putAll(account.environment());
             if (isRoot) {
                 builder.command().addAll(account.switchCommand());
             }
             String client = shared.resolve(CLIENT).toString();
-            account.appendCommand(
+            DeferredVariables.appendCommand(
                     builder,
                     variables,
                     arguments.stream()
@@ -270,10 +316,20 @@ public final class LocalHost implements ProcessHost {
     }
 
     @Override
-    public Process startGuard(String name) throws IOException {
+    public Process startGuard(Application application) throws IOException {
+        String name = application.name();
         // The guard gets its own session, so that Ctrl-C in the node's terminal does not kill it.
-        ProcessBuilder builder = ChildProcesses.builder(
-                        List.of("setsid", "sh", directory.resolve(GUARD_PROGRAM).toString(), mark(name)))
+        List<String> command = new ArrayList<>(List.of("setsid"));
+        if (!application.unit().isEmpty()) {
+            command.addAll(Systemd.inOwnScope("guard", name));
+        }
+        command.addAll(List.of(
+                "sh",
+                directory.resolve(GUARD_PROGRAM).toString(),
+                mark(name),
+                confinement.cgroupPrefix(name),
+                application.unit()));
+        ProcessBuilder builder = ChildProcesses.builder(command)
                 .directory(directory.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment()
@@ -284,14 +340,22 @@ public final class LocalHost implements ProcessHost {
     }
 
     @Override
+    public ExitReport inspect(String name, long guardId, int instance, Process process) {
+        return confinement.inspect(name, guardId, instance, process);
+    }
+
+    @Override
     public int killLeftovers(String name, long spareId) {
-        return LeftoverProcesses.kill(GUARD_VARIABLE, spareId, value -> value.startsWith(mark(name)));
+        // The marks also find a process that has moved to another cgroup, as su can do.
+        return Math.max(
+                confinement.killLeftovers(name, spareId),
+                LeftoverProcesses.kill(spareId, value -> value.startsWith(mark(name))));
     }
 
     @Override
     public void killOrphans(Set<String> names) {
+        confinement.killAll(name -> !names.contains(name));
         LeftoverProcesses.kill(
-                GUARD_VARIABLE,
                 0,
                 value -> value.startsWith(directoryId)
                         && names.stream().noneMatch(name -> value.startsWith(mark(name))));

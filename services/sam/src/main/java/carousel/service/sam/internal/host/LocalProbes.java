@@ -40,9 +40,32 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
 
     @Override
     public CompletableFuture<Boolean> check(Application application, long guardId) {
-        return call(() -> application.health() instanceof Health.Command command
-                ? succeeds(application, command.commandLine(), guardId)
-                : application.health() instanceof Health.Address address && responds(application, address));
+        return call(() -> isHealthy(application, guardId));
+    }
+
+    private boolean isHealthy(Application application, long guardId) throws IOException, InterruptedException {
+        if (!application.unit().isEmpty() && !host.units().isReady(application, guardId)) {
+            return false;
+        }
+        if (application.health() instanceof Health.Command command) {
+            return succeeds(application, command.commandLine(), guardId);
+        }
+        return !(application.health() instanceof Health.Address address) || responds(application, address);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> killUnit(Application application) {
+        return call(() -> host.units().kill(application));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> stopStrayUnit(Application application) {
+        return call(() -> host.units().stopStray(application));
+    }
+
+    @Override
+    public CompletableFuture<String> unitAutostart(Application application) {
+        return call(() -> Systemd.autostart(application.unit()));
     }
 
     @Override
@@ -78,7 +101,7 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
 
     private boolean succeeds(Application application, List<String> command, long guardId)
             throws IOException, InterruptedException {
-        Program.Verdict verdict = Program.of(host.command(application, command, guardId))
+        Program.Verdict verdict = Program.of(host.checkCommand(application, command, guardId))
                 .discardOutput()
                 .check(Duration.ofMillis(application.intervalMillis()));
         if (verdict.outcome() == Program.Outcome.NOT_RUN) {

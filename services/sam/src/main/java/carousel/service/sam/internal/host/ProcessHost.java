@@ -27,16 +27,19 @@ public interface ProcessHost {
     Process start(Application application, int instance, long guardId, @Nullable Permit permit) throws IOException;
 
     /** Starts a guard process, which kills the application if the node dies. {@link Guard} controls that process. */
-    Process startGuard(String name) throws IOException;
+    Process startGuard(Application application) throws IOException;
 
     /** Marks the position in the application's output file at which the output of its next run begins. */
     void beginOutput(String name);
 
+    /** Examines an instance whose main process has exited. Call it once, before {@link #killLeftovers}. */
+    ExitReport inspect(String name, long guardId, int instance, Process process);
+
     /**
-     * Kills the processes that an application has left outside its process group.
+     * Sends SIGKILL to the remaining processes of an application, without waiting for their exit.
      *
      * @param spareId the pid of the spare, which is not killed; 0 for none
-     * @return the number of processes killed
+     * @return the number of processes that still existed
      */
     int killLeftovers(String name, long spareId);
 

@@ -76,7 +76,7 @@ class ApplicationKeysTest {
                 "name | a b | its name is \"a b\", expected 1 to 64 letters, digits, dots, dashes and underscores, starting with a letter or digit",
                 "command | '' | its command is empty",
                 "command | a 'b | a quote (') is not closed",
-                "class | Main | exactly one of the keys command and class must be set",
+                "class | Main | exactly one of the keys command, class and unit must be set",
                 "arguments | a | the key arguments requires the key class",
                 "working_dir | here | its working_dir is here, expected a path that begins with /",
                 "folder | here | its folder is here, expected a path that begins with /",

@@ -34,7 +34,7 @@ class ConfigurationSectionTest {
         assertEquals(
                 Map.of(
                         "bad",
-                        "exactly one of the keys command and class must be set",
+                        "exactly one of the keys command, class and unit must be set",
                         "number 3",
                         "its name is \"\", expected 1 to 64 letters, digits, dots, dashes and underscores, starting with a letter or digit"),
                 configuration.rejected());

@@ -39,7 +39,7 @@ class GuardLeaseTest {
     @BeforeEach
     void startGuard() throws IOException {
         host = new LocalHost(directory, directory);
-        guard = new Guard(host.startGuard("app"));
+        guard = new Guard(host.startGuard(Application.of("app", List.of("sh"))));
         lease = new GuardLease(guard.process());
         holder = lease.begin(TOKEN, "TERM");
     }

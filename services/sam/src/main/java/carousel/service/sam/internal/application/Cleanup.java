@@ -1,0 +1,87 @@
+package carousel.service.sam.internal.application;
+
+import carousel.api.loop.LoopTimer;
+import carousel.api.sam.Application;
+import carousel.text.log.Futures;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Kills what is left of an instance after its main process has exited, and waits until all of it is gone. The instance
+ * ends only then, so that neither a restart nor another node overlaps with it. Use only on the supervisor's event loop.
+ */
+final class Cleanup {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+    private static final long MIN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long MAX_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Application settings;
+    private final SupervisorContext context;
+    private final Process process;
+    private final LongSupplier spareId;
+    private final Runnable done;
+    private final LoopTimer timer;
+    private final long beginNanos;
+    private boolean isOverdue;
+    private boolean isCancelled;
+
+    Cleanup(Application settings, SupervisorContext context, Process process, LongSupplier spareId, Runnable done) {
+        this.settings = settings;
+        this.context = context;
+        this.process = process;
+        this.spareId = spareId;
+        this.done = done;
+        timer = context.loop().newTimer(this::run);
+        beginNanos = context.loop().nanoTime();
+    }
+
+    void run() {
+        if (context.host().killLeftovers(settings.name(), spareId.getAsLong()) > 0 || process.isAlive()) {
+            retry();
+        } else if (settings.unit().isEmpty()) {
+            done.run();
+        } else {
+            Futures.whenDone(
+                    context.probes().killUnit(settings),
+                    LOG,
+                    "Stopping " + settings.unit(),
+                    (isGone, failure) -> context.onLoop(() -> unitKilled(failure == null && isGone)));
+        }
+    }
+
+    private void unitKilled(boolean isGone) {
+        if (isCancelled) {
+            return;
+        }
+        if (isGone) {
+            done.run();
+        } else {
+            retry();
+        }
+    }
+
+    private void retry() {
+        long elapsedNanos = context.loop().nanoTime() - beginNanos;
+        if (!isOverdue && elapsedNanos >= OVERDUE_NANOS) {
+            isOverdue = true;
+            LOG.warn(
+                    "Processes of application {} have not exited after SIGKILL, probably because they wait for a disk."
+                            + " It does not restart or move until they are gone.",
+                    settings.name());
+        }
+        timer.start(Math.min(MAX_DELAY_NANOS, Math.max(MIN_DELAY_NANOS, elapsedNanos / 2)));
+    }
+
+    /** Returns whether processes have survived SIGKILL for seconds. */
+    boolean isOverdue() {
+        return isOverdue;
+    }
+
+    void cancel() {
+        isCancelled = true;
+        timer.cancel();
+    }
+}

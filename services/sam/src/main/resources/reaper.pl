@@ -1,0 +1,68 @@
+# Runs an application as a child subreaper (prctl(2)), so that every orphan among its descendants becomes a child of
+# this process. When the application's main process exits, kills all descendants, and exits with that status after the
+# last of them. SIGTERM kills the main process.
+#   reaper.pl NUMBER COMMAND...     NUMBER is that of the system call prctl
+# Standard error gets two lines for the supervisor: the pid of the main process, and later the number of processes that
+# it has left. The script uses no module, so that it starts quickly and needs only the interpreter.
+my $PR_SET_CHILD_SUBREAPER = 36;
+my $WNOHANG = 1;
+
+my $prctl = 0 + shift @ARGV;
+syscall($prctl, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0 or die "prctl failed: $!\n";
+
+my ($main, $is_terminated);
+$SIG{TERM} = sub { $is_terminated = 1; kill 'KILL', $main if $main };
+$main = fork;
+defined $main or die "fork failed: $!\n";
+if ($main == 0) {
+    $SIG{TERM} = 'DEFAULT';
+    setpgrp 0, 0;
+    open STDERR, '>&', STDOUT;
+    $ENV{CAROUSEL_SAM_GUARD} = delete $ENV{CAROUSEL_SAM_REAPER};
+    delete $ENV{PERL_BADLANG};
+    exec { $ARGV[0] } @ARGV;
+    print STDERR "Cannot run $ARGV[0]: $!\n";
+    exit 127;
+}
+kill 'KILL', $main if $is_terminated;
+$SIG{$_} = 'IGNORE' for qw(PIPE HUP INT QUIT USR1 USR2);
+syswrite STDERR, "$main\n";
+
+my $exited;
+do { $exited = waitpid -1, 0 } until $exited == $main || $exited < 0;
+my $status = $? & 127 ? 128 + ($? & 127) : $? >> 8;
+undef $main;
+
+# Returns the pid and the process group of each child.
+sub children {
+    my @children;
+    opendir my $processes, '/proc' or return;
+    for my $pid (grep { /^\d+$/ } readdir $processes) {
+        open my $file, '<', "/proc/$pid/stat" or next;
+        sysread $file, my $line, 512 or next;
+        my ($parent, $group) = $line =~ /.*\) \S (\d+) (\d+)/s or next;
+        push @children, [$pid, $group] if $parent == $$;
+    }
+    return @children;
+}
+
+# Reaps the children that have exited, and returns whether any is left.
+sub has_children {
+    my $pid;
+    do { $pid = waitpid -1, $WNOHANG } while $pid > 0;
+    return $pid == 0;
+}
+
+syswrite STDERR, (has_children() ? scalar(children()) || 1 : 0) . "\n";
+my $delay = 0.001;
+while (has_children()) {
+    for my $child (children()) {
+        my ($pid, $group) = @$child;
+        # The signal to the group also reaches processes that fork faster than this loop finds them.
+        kill 'KILL', -$group if $group > 1 && $group != getpgrp;
+        kill 'KILL', $pid;
+    }
+    select undef, undef, undef, $delay;
+    $delay *= 1.5 if $delay < 0.5;
+}
+exit $status;

@@ -1,0 +1,127 @@
+package carousel.service.sam.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.sam.ApplicationStatus.State;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests real applications with a descendant that has neither their session, nor their environment, nor a parent. */
+@Timeout(120)
+class DescendantsTest {
+    /** Prints the pid of the daemon once it has detached, and waits for that. */
+    private static final String DAEMON = """
+            rm -f detached
+            (setsid env -i /bin/sh -c 'echo $$; : > detached; exec /bin/sleep 600' &)
+            until [ -e detached ]; do sleep 0.01; done
+            """;
+
+    @TempDir
+    Path directory;
+
+    private RealSupervision node;
+
+    @BeforeEach
+    void start() throws IOException {
+        node = new RealSupervision(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private String command(String afterDaemon) throws IOException {
+        return "command: sh " + Files.writeString(directory.resolve("app.sh"), DAEMON + afterDaemon);
+    }
+
+    private long daemon(int instance) throws Exception {
+        node.await(() -> node.output().size() >= instance);
+        return Long.parseLong(node.output().get(instance - 1));
+    }
+
+    /** Returns false for a zombie too, which an init process may be slow to reap. */
+    private static boolean runs(long pid) {
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().command())
+                .isPresent();
+    }
+
+    @Test
+    void stopCompletesOnlyAfterTheDaemonHasExitedEvenAcrossAnUpdate() throws Exception {
+        node.configure(command("exec sleep 600"));
+        long daemon = daemon(1);
+        long main = node.status().processId();
+        node.update();
+        assertEquals(main, node.status().processId());
+        assertTrue(runs(daemon));
+        node.restart();
+        assertFalse(runs(daemon));
+        assertFalse(runs(main));
+        assertEquals("", node.status().lastFailure());
+    }
+
+    @Test
+    void recognisesACommandThatGoesIntoTheBackground() throws Exception {
+        node.configure(command("exit 0"), "singleton: yes", "restart_limit: 1");
+        long first = daemon(1);
+        long second = daemon(2);
+        assertFalse(runs(first), "two copies never run together");
+        node.await(() -> node.status().state() == State.FAILED);
+        assertFalse(runs(second));
+        assertEquals(
+                "went into the background, so its processes were killed",
+                node.status().lastFailure());
+    }
+
+    @Test
+    void guardKillsTheDaemonWhenTheLeaseEndsWithoutTheSupervisor() throws Exception {
+        node.setLease(600_000);
+        node.configure(command("trap '' TERM; exec sleep 600"), "singleton: yes");
+        long daemon = daemon(1);
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        CompletableFuture<Void> blocked = node.submit(supervisor -> disk.join());
+        try {
+            node.setLease(300);
+            node.await(() -> !runs(daemon));
+        } finally {
+            disk.complete(null);
+        }
+        blocked.join();
+    }
+
+    @Test
+    void daemonDoesNotSurviveTheGuard() throws Exception {
+        node.configure(command("exec sleep 600"));
+        long daemon = daemon(1);
+        ProcessHandle.of(node.status().supervisorId()).orElseThrow().destroyForcibly();
+        assertNotEquals(daemon, daemon(2));
+        assertFalse(runs(daemon));
+    }
+
+    @Test
+    void helpersNeitherSeeNorChangeTheVariablesOfTheApplication() throws Exception {
+        node.configure(
+                "command: /usr/bin/env",
+                "recovery: quit",
+                "environment.a.b: c",
+                "environment.PERL5OPT: -Mno::such::module",
+                "environment.LC_ALL: no_SUCH.locale",
+                "environment.PATH: /nowhere");
+        node.await(() -> node.status().state() == State.STOPPED);
+        List<String> output = node.output();
+        assertTrue(output.containsAll(List.of("a.b=c", "PATH=/nowhere", "LC_ALL=no_SUCH.locale")), output::toString);
+        assertTrue(output.stream().noneMatch(line -> line.matches("(CAROUSEL_SAM_(REAPER|VAR)|PERL_BADLANG).*")));
+    }
+}
