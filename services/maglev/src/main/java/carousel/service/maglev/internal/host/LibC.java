@@ -23,6 +23,8 @@ public final class LibC {
     public static synchronized void load() {
         if (!loaded) {
             Native.register(LibC.class, NativeLibrary.getProcess());
+            // JNA's weak cache of options refers to its own key, which would keep this bundle's classes forever.
+            Native.getLibraryOptions(LibC.class).values().remove(LibC.class);
             loaded = true;
         }
     }
