@@ -143,6 +143,36 @@ sealed interface ClusterEvent {
         }
     }
 
+    /**
+     * This node has gained or lost a set of floating addresses. {@code corosync-notifyd} has no such event.
+     *
+     * @param addresses separated by spaces
+     */
+    record Floating(LocalNode local, String name, String addresses, boolean isGained) implements ClusterEvent {
+        @Override
+        public EventType type() {
+            return EventType.FLOATING;
+        }
+
+        @Override
+        public String state() {
+            return isGained ? "gained" : "lost";
+        }
+
+        @Override
+        public String line() {
+            return local + " has " + state() + " the floating address " + name;
+        }
+
+        @Override
+        public Map<String, Object> fields() {
+            Map<String, Object> fields = ClusterEvent.super.fields();
+            fields.put("name", name);
+            fields.put("addresses", addresses);
+            return fields;
+        }
+    }
+
     /** A link to another node has come up or gone down. */
     record Link(LocalNode local, int node, int link, boolean isOperational) implements ClusterEvent {
         @Override

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final String MEMBERS = "runtime.members.";
+    private static final String SERVED = "runtime.maglev.served.";
     private static final Pattern MEMBER_STATUS = Pattern.compile("runtime\\.members\\.(\\d+)\\.status");
     private static final Pattern LINK = Pattern.compile("stats\\.knet\\.node(\\d+)\\.link(\\d+)\\.connected");
     private static final Pattern CLIENT =
@@ -43,6 +44,7 @@ final class ClusterWatch implements AutoCloseable {
     private final CmapTrack members;
     private final CmapTrack links;
     private final CmapTrack clients;
+    private final CmapTrack floating;
     private final QuorumTrack quorumTrack;
 
     // Guarded by this.
@@ -77,6 +79,7 @@ final class ClusterWatch implements AutoCloseable {
         links = cmap.trackAll(
                 CmapMap.STATS, "stats.knet.node", Set.of(Kind.ADD, Kind.DELETE), this::linkAddedOrRemoved);
         clients = cmap.trackAll(CmapMap.STATS, "stats.ipcs.", Set.of(Kind.ADD, Kind.DELETE), this::clientChanged);
+        floating = cmap.trackAll(CmapMap.ICMAP, SERVED, Set.of(Kind.ADD, Kind.DELETE), this::floatingChanged);
         Futures.logFailureAtDebug(
                 cmap.entries(CmapMap.STATS, "stats.").thenAccept(entries -> entries.forEach(this::addExisting)),
                 LOG,
@@ -108,6 +111,18 @@ final class ClusterWatch implements AutoCloseable {
             isQuorate = state.quorate();
             publish(new ClusterEvent.Quorum(local, isQuorate));
         }
+    }
+
+    // ---- floating addresses
+
+    private void floatingChanged(CmapEvent event) {
+        boolean isGained = event.kind() == Kind.ADD;
+        CmapValue addresses = isGained ? event.newValue() : event.oldValue();
+        publish(new ClusterEvent.Floating(
+                local,
+                event.key().substring(SERVED.length()),
+                addresses == null ? "" : addresses.toString(),
+                isGained));
     }
 
     // ---- members
@@ -209,6 +224,7 @@ final class ClusterWatch implements AutoCloseable {
         members.close();
         links.close();
         clients.close();
+        floating.close();
         quorumTrack.close();
     }
 }

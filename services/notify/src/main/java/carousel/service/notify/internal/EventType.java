@@ -8,7 +8,8 @@ enum EventType {
     QUORUM,
     LINK,
     APPLICATION,
-    FAULT;
+    FAULT,
+    FLOATING;
 
     /** Returns the name that is used in the settings and in the field {@code event}. */
     String label() {

@@ -49,7 +49,7 @@ record NotifySettings(
 
     private static final List<String> RECEIVERS = List.of("log", "stdout", "snmp", "dbus", "webhook", "command");
 
-    /** The receivers that use the formats of {@code corosync-notifyd}, which have no fault events. */
+    /** The receivers that use the formats of {@code corosync-notifyd}, which have no fault or floating events. */
     private static final List<String> NOTIFYD_RECEIVERS = List.of("stdout", "snmp", "dbus");
 
     private static final List<String> KEYS = Stream.concat(
@@ -119,7 +119,7 @@ record NotifySettings(
         // SNMP gets no application events: COROSYNC-MIB defines a trap for them, but corosync-notifyd never sends it.
         return events.getOrDefault(receiver, Set.of()).contains(type)
                 && !(receiver.equals("snmp") && type == EventType.APPLICATION)
-                && !(type == EventType.FAULT && NOTIFYD_RECEIVERS.contains(receiver));
+                && !((type == EventType.FAULT || type == EventType.FLOATING) && NOTIFYD_RECEIVERS.contains(receiver));
     }
 
     private static Map<String, Set<EventType>> events(ValueReader<?> values, List<String> problems) {

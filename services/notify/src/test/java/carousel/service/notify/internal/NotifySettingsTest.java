@@ -50,7 +50,7 @@ class NotifySettingsTest {
         assertEquals(List.of(EventType.NODE, EventType.QUORUM), selected(settings, "command"));
         assertEquals(
                 List.of("command.events is ignored because it has \"qorum\", expected node, quorum, link,"
-                        + " application, fault"),
+                        + " application, fault, floating"),
                 settings.problems());
 
         NotifySettings defaults = NotifySettings.of(Map.of());
