@@ -1,5 +1,6 @@
 package carousel.itests.maglev;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -136,7 +138,7 @@ class FloatingAddressIT {
 
     private static void awaitBothReady() throws InterruptedException {
         for (int node = 1; node <= 2; node++) {
-            awaitStatus(node, "web +192.0.2.10 +node \\d +100 +(owner|standby)");
+            awaitStatus(node, "web +192.0.2.10 +server\\d +100 +(owner|standby)");
             awaitStatus(node, "192.0.2.1 +up.*alive\\s+web +192.0.2.2 +up.*alive");
         }
     }
@@ -224,7 +226,7 @@ class FloatingAddressIT {
         awaitStatus(1, "192.0.2.30: Another host \\(02:00:00:00:00:03 on eth0\\) already answers .* Remove");
         awaitStatus(1, "2001:db8::3: Another host \\(02:00:00:00:00:03 on eth0\\)");
         awaitStatus(1, "203.0.113.1: The address is outside every subnet of this host. Choose");
-        awaitStatus(1, "mixed .* node \\d");
+        awaitStatus(1, "mixed .* server\\d");
         int owner = owner(1, "mixed");
         awaitServedBy("192.0.2.31", owner);
         assertFalse(MaglevLab.run("server" + owner, "ip", "address").contains("192.0.2.30"));
@@ -242,6 +244,47 @@ class FloatingAddressIT {
 
     @Test
     @Order(3)
+    void manyAddressesOutsideSubnetsHarmNoHostAddressAndAreNotified() throws Exception {
+        Files.writeString(lab.node(1).home().resolve("etc/carousel.notify.cfg"), "events = floating, quorum\n");
+        await("notifications are active", () -> assertTrue(lab.node(1).log().contains("is now quorate")));
+        server1("ip link add eth1 up type veth peer name eth2 && ip link set eth2 up");
+        server1("sysctl -w net.ipv4.conf.all.promote_secondaries=0 net.ipv4.conf.eth1.promote_secondaries=0");
+        set("floating.many.interface", "eth1");
+        set("floating.many.priority.2", "0");
+        set(
+                "floating.many.addr.1",
+                IntStream.range(0, 256).mapToObj(i -> "198.18.1." + i).collect(joining(" ")));
+        set("floating.many.addr.2", "198.19.0.10/24 2001:db8:1::10/64");
+        await("server1 has all addresses and a route to the second subnet", () -> {
+            assertEquals(257, server1("ip -4 -o address show eth1").lines().count());
+            assertTrue(server1("ip route get 198.19.0.50").contains("dev eth1 src 198.19.0.10"));
+            assertTrue(lab.node(1).log().contains("has gained the floating address many"));
+        });
+
+        server1("ip address add 198.19.0.1/24 dev eth1 && ip address add 2001:db8:1::1/64 dev eth1 nodad");
+        await("the host's own address comes first and is the source", () -> {
+            assertTrue(server1("ip -4 -o address show eth1 | head -n 1").contains(" 198.19.0.1/24 "));
+            assertEquals(
+                    "198.19.0.0/24 proto kernel scope link src 198.19.0.1",
+                    server1("ip route show dev eth1").strip());
+        });
+        set("floating.many.priority.1", "0");
+        await("only the host's own addresses remain", () -> {
+            assertEquals(
+                    "198.19.0.1/24\n2001:db8:1::1/64\n",
+                    server1("ip -o address show eth1 scope global | awk '{ print $4 }'"));
+            assertTrue(server1("ip route get 2001:db8:1::50")
+                    .contains("dev eth1 proto kernel src 2001:db8:1::1 metric 256"));
+            assertTrue(lab.node(1).log().contains("has lost the floating address many"));
+        });
+    }
+
+    private static String server1(String script) throws IOException, InterruptedException {
+        return MaglevLab.run("server1", "sh", "-c", script);
+    }
+
+    @Test
+    @Order(4)
     void balancedIpv6AddressMovesWithItsDownloads() throws Exception {
         for (String host : List.of("server1", "server2")) {
             MaglevLab.run(host, "sysctl", "-w", "net.ipv6.conf.all.forwarding=1");
@@ -261,7 +304,7 @@ class FloatingAddressIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void downloadsContinueThroughCleanStopAndKillOfOwner() throws Exception {
         // The state of the backends must not depend on the load of the test machine.
         set("check.web.timeout_ms", "20000");
@@ -278,6 +321,7 @@ class FloatingAddressIT {
             lab.node(first).restart();
             awaitBothReady();
             assertEquals(second, owner(first, "web"), "without preemption, the address stays");
+            assertFalse(lab.node(first).log().contains("192.0.2.10: Another host"), lab::logs);
             downloads.assertContinue();
             await("the owner has a standby route", () -> {
                 String routes = MaglevLab.run("server" + second, "ip", "route", "show", "table", "all");

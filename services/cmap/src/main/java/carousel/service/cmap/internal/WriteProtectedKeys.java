@@ -13,6 +13,7 @@ final class WriteProtectedKeys {
             "runtime.config.",
             "runtime.totem.",
             "runtime.satellites.",
+            "runtime.maglev.",
             "uidgid.config.",
             "system.",
             "nodelist.",

@@ -3,21 +3,41 @@ package carousel.service.maglev.internal;
 import carousel.api.config.AddressText;
 import carousel.service.maglev.internal.floating.FloatingStatus;
 import carousel.text.TextTable;
+import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /** Formats the floating addresses and their owners. */
 final class FloatingView {
+    private static final int MAX_LISTED_ADDRESSES = 8;
+
     private FloatingView() {}
+
+    /** Returns why this node cannot serve an address, if it is a floating one and the node knows a reason. */
+    static Optional<String> obstacle(List<FloatingStatus> statuses, InetAddress address) {
+        return statuses.stream()
+                .map(status -> status.obstacles().get(address))
+                .filter(Objects::nonNull)
+                .findFirst();
+    }
+
+    private static String summary(List<String> addresses) {
+        int more = addresses.size() - MAX_LISTED_ADDRESSES;
+        return more <= 0
+                ? String.join(" ", addresses)
+                : String.join(" ", addresses.subList(0, MAX_LISTED_ADDRESSES)) + " and " + more + " more";
+    }
 
     static TextTable table(List<FloatingStatus> statuses) {
         TextTable table = new TextTable("FLOATING", "ADDRESSES", "OWNER", "PRIORITY", "THIS NODE");
         for (FloatingStatus status : statuses) {
             table.row(
                     status.name(),
-                    String.join(" ", addresses(status)),
-                    status.owner().isEmpty() ? "none" : "node " + ownerId(status),
+                    summary(addresses(status)),
+                    status.owner().isEmpty() ? "none" : status.ownerName(),
                     status.priority(),
                     StateView.text(status.role()).replace('_', ' '));
         }

@@ -3,6 +3,7 @@ package carousel.service.maglev.internal;
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.maglev.DataPlane;
+import carousel.api.maintenance.Maintenance;
 import carousel.api.process.ThreadPools;
 import carousel.api.quorum.Quorum;
 import carousel.api.sam.Sam;
@@ -158,5 +159,17 @@ public final class MaglevComponent {
 
     void unbindSam(Sam sam) {
         service.unbindSam(sam);
+    }
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    void bindFloatingMaintenance(Maintenance maintenance) {
+        service.ownerRequirements().bind(maintenance);
+    }
+
+    void unbindFloatingMaintenance(Maintenance maintenance) {
+        service.ownerRequirements().unbind(maintenance);
     }
 }

@@ -15,7 +15,6 @@ import carousel.service.maglev.internal.reconcile.NodeCondition;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer.Announcement;
 import carousel.text.Printable;
 import carousel.text.TextTable;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,12 +82,20 @@ final class StateView {
         return readiness.firewall(service.address()) != Evidence.NONE;
     }
 
+    /** Returns the readiness of an address, which for a floating one includes what prevents the node from owning it. */
+    private AddressReadiness.Status readinessOf(VirtualAddress service) {
+        AddressReadiness.Status forwarding = readiness.of(service.address());
+        return FloatingView.obstacle(report.floating(), service.address())
+                .filter(reason -> forwarding.level() == AddressReadiness.Level.READY)
+                .map(AddressReadiness.Status::blocked)
+                .orElse(forwarding);
+    }
+
     private String level(VirtualAddress service) {
-        InetAddress address = service.address();
         return text(
                 isFiltered(service)
-                        ? readiness.firewall(address)
-                        : readiness.of(address).level());
+                        ? readiness.firewall(service.address())
+                        : readinessOf(service).level());
     }
 
     private TextTable backendTable() {
@@ -209,7 +216,7 @@ final class StateView {
                 protocol(address),
                 address.port(),
                 address.pool(),
-                readiness.of(address.address()).level() == AddressReadiness.Level.READY && !isFiltered(address),
+                readinessOf(address).level() == AddressReadiness.Level.READY && !isFiltered(address),
                 counters.getOrDefault("vip." + address.name() + ".packets", 0L));
     }
 
@@ -247,7 +254,7 @@ final class StateView {
             one.put("proto", protocol(address));
             one.put("port", address.port());
             one.put("pool", address.pool());
-            AddressReadiness.Status status = readiness.of(address.address());
+            AddressReadiness.Status status = readinessOf(address);
             one.put("readiness", level(address));
             one.put("reason", isFiltered(address) ? "The host's firewall drops packets." : status.reason());
             Announcement announcement = condition.announcements().get(address.address());

@@ -25,6 +25,7 @@ import java.util.TreeSet;
  *            kind 4 (steps)    backends (string, i32)
  *            kind 5 (settle)   view i32
  *            kind 6 (candidacy)  see CandidacyFormat; release 0.2.0 ignores it
+ *            kind 7 (links)    see CandidacyFormat; releases up to 0.3.0 ignore it
  *            results           dead (string), complete u8
  * </pre>
  */
@@ -36,11 +37,15 @@ public final class BalancerMessages {
     private static final int STEPS = 4;
     private static final int SETTLE = 5;
     private static final int CANDIDACY = 6;
+    private static final int LINKS = 7;
     private static final int MAX_TEXT_BYTES = 65_536;
 
     private BalancerMessages() {}
 
-    public sealed interface Message permits State, Change, Health, Steps, Settle, OwnerCandidacy {}
+    public sealed interface Message permits State, Change, Health, Steps, Settle, ElectionMessage {}
+
+    /** A message about the owners of the floating addresses. */
+    public sealed interface ElectionMessage extends Message permits OwnerCandidacy, LinkReport {}
 
     /**
      * A balancer's complete state, which it sends whenever members have joined the process group.
@@ -114,6 +119,9 @@ public final class BalancerMessages {
         } else if (message instanceof OwnerCandidacy candidacy) {
             output.putByte(CANDIDACY);
             CandidacyFormat.write(output, candidacy);
+        } else if (message instanceof LinkReport report) {
+            output.putByte(LINKS);
+            CandidacyFormat.write(output, report);
         } else {
             output.putByte(STEPS);
             write(output, ((Steps) message).steps());
@@ -136,9 +144,10 @@ public final class BalancerMessages {
         output.putBoolean(results.isComplete());
     }
 
-    /** Returns whether a message is a {@link OwnerCandidacy}, without decoding it. */
-    public static boolean isCandidacy(ByteBuffer message) {
-        return message.remaining() > 1 && message.get(message.position() + 1) == CANDIDACY;
+    /** Returns whether a message is an {@link ElectionMessage}, without decoding it. */
+    public static boolean isForElection(ByteBuffer message) {
+        int kind = message.remaining() > 1 ? message.get(message.position() + 1) : 0;
+        return kind == CANDIDACY || kind == LINKS;
     }
 
     /** Decodes a message, or returns nothing if it is malformed. Drops keys that nodes must not share. */
@@ -163,6 +172,7 @@ public final class BalancerMessages {
                 case STEPS -> new Steps(steps(input));
                 case SETTLE -> new Settle(input.getInt());
                 case CANDIDACY -> CandidacyFormat.read(input);
+                case LINKS -> CandidacyFormat.readReport(input);
                 default -> throw new IllegalArgumentException("unknown message kind");
             };
             return input.hasRemaining() ? Optional.empty() : Optional.of(decoded);

@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.agreement;
 
+import carousel.service.maglev.internal.agreement.LinkReport.Link;
+import carousel.service.maglev.internal.agreement.LinkReport.Reach;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
@@ -7,6 +9,7 @@ import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -15,11 +18,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The body of a {@link OwnerCandidacy} message, in the notation of {@link BalancerMessages}.
+ * The bodies of the messages {@link OwnerCandidacy} and {@link LinkReport}, in the notation of {@link BalancerMessages}.
  *
  * <pre>
- * view i32, ends exchange u8, bids (name string, bid), MAC addresses (i64), next hops (address, address)
+ * candidacy view i32, ends exchange u8, bids (name string, bid), MAC addresses (i64), next hops (address, address)
  * bid       priority u8, usable i32, total i32, pending u8, may preempt u8, tenure u8
+ * report    links (link), last resort (address)
+ * link      floating (address), own (at most one address), gateways (address), neighbours (address),
+ *           responding nodes (i32), silent nodes (i32), reach u8
  * address   length u8, bytes
  * </pre>
  */
@@ -55,6 +61,30 @@ final class CandidacyFormat {
             write(output, hop.getKey());
             write(output, hop.getValue());
         }
+    }
+
+    static void write(Encoder output, LinkReport report) {
+        output.putList(report.links(), (link, out) -> write(out, link));
+        write(output, report.lastResort());
+    }
+
+    private static void write(Encoder output, Link link) {
+        write(output, link.floating());
+        write(output, link.ownAddress().stream().toList());
+        write(output, link.gateways());
+        write(output, link.neighbours());
+        output.putList(link.respondingNodeIds(), (nodeId, out) -> out.putInt(nodeId));
+        output.putList(link.silentNodeIds(), (nodeId, out) -> out.putInt(nodeId));
+        output.putByte(
+                switch (link.reach()) {
+                    case NO_HOST -> 0;
+                    case NEIGHBOUR -> 1;
+                    case GATEWAY -> 2;
+                });
+    }
+
+    private static void write(Encoder output, Collection<InetAddress> addresses) {
+        output.putList(addresses, (address, out) -> write(out, address));
     }
 
     private static void write(Encoder output, InetAddress address) {
@@ -93,6 +123,30 @@ final class CandidacyFormat {
                     case 2 -> Tenure.THIS_NODE;
                     default -> throw new IllegalArgumentException("unknown tenure");
                 });
+    }
+
+    static LinkReport readReport(Decoder input) {
+        return new LinkReport(input.getList(CandidacyFormat::link), addresses(input));
+    }
+
+    private static Link link(Decoder input) {
+        return new Link(
+                addresses(input),
+                addresses(input).stream().findFirst(),
+                addresses(input),
+                addresses(input),
+                Set.copyOf(input.getList(Decoder::getInt)),
+                Set.copyOf(input.getList(Decoder::getInt)),
+                switch (input.getByte()) {
+                    case 0 -> Reach.NO_HOST;
+                    case 1 -> Reach.NEIGHBOUR;
+                    case 2 -> Reach.GATEWAY;
+                    default -> throw new IllegalArgumentException("unknown reach");
+                });
+    }
+
+    private static Set<InetAddress> addresses(Decoder input) {
+        return Set.copyOf(input.getList(CandidacyFormat::address));
     }
 
     private static InetAddress address(Decoder input) {

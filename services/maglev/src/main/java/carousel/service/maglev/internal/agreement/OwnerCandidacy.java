@@ -14,7 +14,7 @@ import java.util.SortedMap;
  * @param presence how the node appears on the networks of the floating addresses
  */
 public record OwnerCandidacy(int view, boolean endsExchange, SortedMap<String, Bid> bids, Presence presence)
-        implements BalancerMessages.Message {
+        implements BalancerMessages.ElectionMessage {
 
     /**
      * A node's bid for one set of floating addresses.

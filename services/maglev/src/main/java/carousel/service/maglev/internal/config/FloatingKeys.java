@@ -2,11 +2,16 @@ package carousel.service.maglev.internal.config;
 
 import carousel.api.config.AddressText;
 import carousel.api.maglev.VirtualAddress;
+import carousel.service.maglev.internal.config.FloatingSettings.Announcements;
+import carousel.service.maglev.internal.config.FloatingSettings.Interfaces;
+import carousel.service.maglev.internal.config.FloatingSettings.Preemption;
+import carousel.service.maglev.internal.config.FloatingSettings.TrackedCheck;
 import carousel.service.maglev.internal.health.Check;
-import carousel.service.maglev.internal.health.Probe;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,8 +19,12 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Parses the keys {@code maglev.floating.*}. */
-final class FloatingKeys {
-    private static final int MAX_PRIORITY = 255;
+public final class FloatingKeys {
+    private static final int MAX_WEIGHT = 253;
+    private static final int MAX_REPEAT = 100;
+    private static final Pattern WEIGHT = Pattern.compile("[+-]?[0-9]{1,3}");
+    private static final Pattern NEWER_THAN_030 = Pattern.compile("vip\\.[^.]+\\.other_ports|floating\\.[^.]+\\."
+            + "((addr|interface|weight)\\..+|reverse|preempt_nodes|garp_.+|verify_link)");
     private static final Pattern PREFIX_LENGTH = Pattern.compile("[1-9][0-9]{0,2}");
     private static final Pattern APPLICATION = Pattern.compile("[!-~]{0,255}");
 
@@ -30,37 +39,61 @@ final class FloatingKeys {
         this.virtualAddresses = virtualAddresses;
     }
 
+    /** Returns whether a balancer of release 0.3.0 rejects a configuration with this key. */
+    public static boolean isNewerThan030(String key) {
+        return NEWER_THAN_030.matcher(key).matches();
+    }
+
     List<FloatingSettings> parse() throws InvalidConfigurationException {
         List<FloatingSettings> all = new ArrayList<>();
         for (String name : keys.sections("floating.")) {
             String prefix = "floating." + name + ".";
+            Map<FloatingSettings.Address, Interfaces> addresses = addresses(prefix, name);
+            Map<InetAddress, Interfaces> interfaces = new HashMap<>();
+            addresses.forEach((address, names) -> interfaces.put(address.address(), names));
             all.add(new FloatingSettings(
                     name,
-                    addresses(prefix + "addr", name),
-                    keys.interfaces(prefix + "interface"),
+                    List.copyOf(addresses.keySet()),
+                    interfaces,
                     priorities(prefix + "priority."),
-                    keys.flag(prefix + "preempt", false),
-                    keys.number(prefix + "preempt_delay_ms", 0, 0, ConfigurationParser.MAX_INTERVAL_MILLIS),
-                    probes(prefix, name),
-                    keys.text(prefix + "application", "", APPLICATION, "the name of a SAM application")));
+                    preemption(prefix),
+                    checks(prefix, name),
+                    keys.text(prefix + "application", "", APPLICATION, "the name of a SAM application"),
+                    announcements(prefix),
+                    keys.flag(prefix + "verify_link", true)));
         }
         return all;
     }
 
-    private List<FloatingSettings.Address> addresses(String key, String name) throws InvalidConfigurationException {
+    /** Reads {@code addr} and each {@code addr.PART}. The parts exist because a line of corosync.conf is short. */
+    private Map<FloatingSettings.Address, Interfaces> addresses(String prefix, String name)
+            throws InvalidConfigurationException {
         String ofSameName = virtualAddresses.stream()
                 .filter(address -> address.name().equals(name))
                 .map(address -> AddressText.of(address.address()))
                 .findFirst()
                 .orElse("");
-        List<FloatingSettings.Address> addresses = new ArrayList<>();
-        for (String text : keys.list(key, ofSameName)) {
-            addresses.add(address(key, text));
+        Interfaces common = interfaces(prefix + "interface");
+        Map<FloatingSettings.Address, Interfaces> addresses = new LinkedHashMap<>();
+        Set<String> parts = keys.sections(prefix + "addr.");
+        for (String text : keys.list(prefix + "addr", parts.isEmpty() ? ofSameName : "")) {
+            addresses.put(address(prefix + "addr", text), common);
+        }
+        for (String part : parts) {
+            String key = prefix + "addr." + part;
+            Interfaces own = interfaces(prefix + "interface." + part);
+            for (String text : keys.list(key, "")) {
+                addresses.put(address(key, text), own.names().isEmpty() ? common : own);
+            }
         }
         if (addresses.isEmpty()) {
-            throw KeyReader.invalid(key, "", "an IP address");
+            throw KeyReader.invalid(prefix + "addr", "", "an IP address");
         }
         return addresses;
+    }
+
+    private Interfaces interfaces(String key) throws InvalidConfigurationException {
+        return new Interfaces(MapKeys.PREFIX + key, keys.interfaces(key));
     }
 
     private FloatingSettings.Address address(String key, String text) throws InvalidConfigurationException {
@@ -88,7 +121,8 @@ final class FloatingKeys {
             if (!KeyReader.isNodeId(node)) {
                 throw KeyReader.invalid(prefix + node, node, "a key that ends with the id of a node");
             }
-            int priority = keys.number(prefix + node, FloatingSettings.DEFAULT_PRIORITY, 0, MAX_PRIORITY);
+            int priority =
+                    keys.number(prefix + node, FloatingSettings.DEFAULT_PRIORITY, 0, FloatingSettings.MAX_PRIORITY);
             if (priority != FloatingSettings.DEFAULT_PRIORITY) {
                 priorities.put((int) Long.parseLong(node), priority);
             }
@@ -96,17 +130,68 @@ final class FloatingKeys {
         return priorities;
     }
 
-    private List<Probe> probes(String prefix, String floating) throws InvalidConfigurationException {
+    private Preemption preemption(String prefix) throws InvalidConfigurationException {
+        Set<Integer> nodeIds = new HashSet<>();
+        for (String node : keys.list(prefix + "preempt_nodes", "")) {
+            if (!KeyReader.isNodeId(node)) {
+                throw KeyReader.invalid(prefix + "preempt_nodes", node, "ids of nodes");
+            }
+            nodeIds.add((int) Long.parseLong(node));
+        }
+        return new Preemption(keys.flag(prefix + "preempt", false), nodeIds, millis(prefix + "preempt_delay_ms", 0));
+    }
+
+    private Announcements announcements(String prefix) throws InvalidConfigurationException {
+        Announcements defaults = Announcements.DEFAULT;
+        return new Announcements(
+                keys.number(prefix + "garp_repeat", defaults.repeat(), 1, MAX_REPEAT),
+                millis(prefix + "garp_delay_ms", defaults.delayMillis()),
+                millis(prefix + "garp_refresh_ms", defaults.refreshMillis()),
+                keys.number(prefix + "garp_refresh_repeat", defaults.refreshRepeat(), 1, MAX_REPEAT));
+    }
+
+    private int millis(String key, int defaultValue) throws InvalidConfigurationException {
+        return keys.number(key, defaultValue, 0, ConfigurationParser.MAX_INTERVAL_MILLIS);
+    }
+
+    private List<TrackedCheck> checks(String prefix, String floating) throws InvalidConfigurationException {
         InetAddress address = keys.address(prefix + "check_addr", "127.0.0.1");
-        List<Probe> probes = new ArrayList<>();
+        List<String> reversed = keys.list(prefix + "reverse", "");
+        Map<String, TrackedCheck> tracked = new LinkedHashMap<>();
         for (String name : keys.list(prefix + "check", "")) {
             Check check = checks.get(name);
             if (check != null) {
-                probes.add(ConfiguredProbes.ofFloating(floating, check, address));
+                tracked.put(
+                        name,
+                        new TrackedCheck(
+                                ConfiguredProbes.ofFloating(floating, check, address),
+                                weight(prefix + "weight." + name),
+                                reversed.contains(name)));
             } else if (!name.equals("none")) {
                 throw KeyReader.invalid(prefix + "check", name, "none or names of sections in maglev.check");
             }
         }
-        return probes;
+        String expected = "a check that " + MapKeys.PREFIX + prefix + "check lists";
+        for (String name : reversed) {
+            if (!tracked.containsKey(name)) {
+                throw KeyReader.invalid(prefix + "reverse", name, expected);
+            }
+        }
+        for (String name : keys.suffixes(prefix + "weight.")) {
+            if (!tracked.containsKey(name)) {
+                throw KeyReader.invalid(prefix + "weight." + name, name, "a key that ends with " + expected);
+            }
+        }
+        return List.copyOf(tracked.values());
+    }
+
+    private int weight(String key) throws InvalidConfigurationException {
+        String expected = "a number from -" + MAX_WEIGHT + " to " + MAX_WEIGHT;
+        String text = keys.text(key, "0", WEIGHT, expected);
+        int weight = Integer.parseInt(text);
+        if (Math.abs(weight) > MAX_WEIGHT) {
+            throw KeyReader.invalid(key, text, expected);
+        }
+        return weight;
     }
 }

@@ -35,7 +35,8 @@ public final class MapKeys {
 
     /** The keys that {@link KeyReader#flag} reads. Release 0.3.0 accepts only {@code yes} and {@code no} for them. */
     private static final Pattern BOOLEAN_KEY = Pattern.compile(
-            "persistent|check\\.[^.]+\\.verify|vip\\.[^.]+\\.(conn|frag)|floating\\.[^.]+\\.preempt|pool\\.[^.]+\\.snat");
+            "persistent|check\\.[^.]+\\.verify|vip\\.[^.]+\\.(conn|frag)|floating\\.[^.]+\\.(preempt|verify_link)"
+                    + "|pool\\.[^.]+\\.snat");
 
     private final Icmap map;
 

@@ -15,14 +15,15 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
+import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
 import carousel.service.maglev.internal.agreement.HealthResults;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy;
 import carousel.service.maglev.internal.agreement.PendingChanges;
 import carousel.service.maglev.internal.agreement.SlowStart;
 import carousel.service.maglev.internal.agreement.SlowStartTimers;
 import carousel.service.maglev.internal.agreement.StateAgreement;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.EarlierRelease;
+import carousel.service.maglev.internal.config.FloatingKeys;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
@@ -178,11 +179,11 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         if (agreement == null) {
             return;
         }
-        if (!BalancerMessages.isCandidacy(message)) {
+        if (!BalancerMessages.isForElection(message)) {
             agreement.delivered(sender, message);
             updatePlacement();
-        } else if (BalancerMessages.decode(message).orElse(null) instanceof OwnerCandidacy candidacy) {
-            elector.delivered(sender, candidacy);
+        } else if (BalancerMessages.decode(message).orElse(null) instanceof ElectionMessage decoded) {
+            elector.delivered(sender, decoded);
         }
     }
 
@@ -267,8 +268,15 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                 hasOldNodes && EarlierRelease.rejectedKey(agreed.keys()).isEmpty()
                         ? EarlierRelease.rejectedKey(desired)
                         : Optional.empty();
+        Optional<String> newerThan030 = elector.hasRelease030()
+                        && agreed.keys().keySet().stream().noneMatch(FloatingKeys::isNewerThan030)
+                ? desired.keySet().stream().filter(FloatingKeys::isNewerThan030).findFirst()
+                : Optional.empty();
         if (tooNew.isPresent()) {
             reportProblem("A balancer runs release 0.2.0, which would reject " + MapKeys.PREFIX + tooNew.get()
+                    + ". The change will be applied when all balancers are upgraded.");
+        } else if (newerThan030.isPresent()) {
+            reportProblem("A balancer runs release 0.3.0, which would reject " + MapKeys.PREFIX + newerThan030.get()
                     + ". The change will be applied when all balancers are upgraded.");
         } else if (isQuorate.getAsBoolean()) {
             current.propose(changes);

@@ -100,6 +100,11 @@ public final class MaglevService extends AbstractClusterService implements Local
         }
     }
 
+    /** Returns the object that tracks the maintenance modes for the floating addresses. */
+    public OwnerRequirements ownerRequirements() {
+        return requirements;
+    }
+
     public void bindSam(Sam sam) {
         requirements.bind(sam);
     }
@@ -125,6 +130,7 @@ public final class MaglevService extends AbstractClusterService implements Local
 
     public void bindMap(Icmap newMap) {
         map = newMap;
+        keeper.bindMap(newMap);
         restartOnLoop();
     }
 
@@ -222,6 +228,7 @@ public final class MaglevService extends AbstractClusterService implements Local
     private void usePrograms(ClusterConfiguration configuration) {
         fileKeys = Map.copyOf(configuration.keys());
         installer.announcer().setHook(fileKey(MapKeys.HOOK));
+        keeper.configure(configuration);
     }
 
     private String fileKey(String key) {

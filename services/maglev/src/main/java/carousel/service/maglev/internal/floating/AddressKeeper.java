@@ -1,12 +1,19 @@
 package carousel.service.maglev.internal.floating;
 
+import carousel.api.cmap.Icmap;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.node.NodeNames;
 import carousel.api.process.DaemonThreads;
 import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.floating.NotifyCommands.Standing;
+import carousel.service.maglev.internal.floating.NotifyCommands.State;
 import carousel.service.maglev.internal.plane.FloatingNetwork;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.Problem;
 import carousel.service.maglev.internal.reconcile.ReconcileStep;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -28,10 +35,14 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** The interval of the passes while the node probes, announces, renews leases or watches an application. */
     private static final long BUSY_INTERVAL_MILLIS = 250;
 
+    /** The interval while the node only probes the other nodes. */
+    private static final long PROBING_INTERVAL_MILLIS = 500;
+
     /** The reconcile loop normally triggers a pass before this time. */
     private static final long IDLE_INTERVAL_MILLIS = 1500;
 
     private static final long STOP_TIMEOUT_MILLIS = 5000;
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
 
     /** An assignment expires after this time, because the other nodes evict a node whose event loop hangs. */
     private static final long ASSIGNMENT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -45,6 +56,9 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     private final Runnable problemsChanged;
     private final Semaphore wakeups = new Semaphore(0);
     private final FloatingPass.Memory memory = new FloatingPass.Memory();
+    private final NotifyCommands commands = new NotifyCommands(COMMAND_TIMEOUT, wakeups::release);
+    private final ServedKeys servedKeys = new ServedKeys();
+    private volatile NodeNames names = NodeNames.NONE;
     private volatile int nodeId;
     private volatile @Nullable AddressReadiness readiness;
     private volatile Assignment assignment = Assignment.NONE;
@@ -67,6 +81,23 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         this.requirements = requirements;
         this.abilityChanged = abilityChanged;
         this.problemsChanged = problemsChanged;
+        requirements.onChange(wakeups::release);
+    }
+
+    /** Takes the node names and the notify commands from this node's corosync.conf. */
+    public void configure(ClusterConfiguration configuration) {
+        names = NodeNames.of(configuration);
+        commands.configure(configuration.keys());
+    }
+
+    /** Sets the map in which the node publishes the addresses that it serves. */
+    public void bindMap(Icmap map) {
+        servedKeys.bind(map);
+    }
+
+    @Override
+    public NodeNames nodeNames() {
+        return names;
     }
 
     public void setNodeId(int newNodeId) {
@@ -101,7 +132,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         try {
             while (!isStopped) {
                 wakeups.drainPermits();
-                long intervalMillis = pass() ? BUSY_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
+                long intervalMillis = pass();
                 var unused = isStopped || wakeups.tryAcquire(intervalMillis, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
@@ -110,11 +141,11 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         pass();
     }
 
-    /** Runs a pass, and returns whether the next one is needed soon. */
-    private boolean pass() {
+    /** Runs a pass, and returns the milliseconds until the next one is needed. */
+    private long pass() {
         AddressReadiness now = readiness;
         if (now == null) {
-            return false;
+            return IDLE_INTERVAL_MILLIS;
         }
         List<FloatingSettings> wanted = now.configuration().floating().stream()
                 .filter(floating -> !isStopped && floating.priority(nodeId) > 0)
@@ -128,14 +159,24 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         boolean isCurrent = System.nanoTime() - assignedNanos < ASSIGNMENT_NANOS
                 && (assignment.owned().isEmpty() || isQuorate.getAsBoolean());
         try (FloatingNetwork network = FloatingNetwork.open()) {
-            FloatingPass pass = new FloatingPass(memory, network, now, isCurrent ? assignment : Assignment.NONE);
-            wanted.forEach(floating -> pass.visit(floating, requirements.of(floating, now.findings())));
+            FloatingPass pass =
+                    new FloatingPass(nodeId, names, memory, network, now, isCurrent ? assignment : Assignment.NONE);
+            wanted.forEach(floating -> pass.visit(floating, requirements.of(floating, nodeId, now.findings())));
             pass.finish();
             if (pass.servesBalancedAddress()) {
                 forwardsUntilNanos = System.nanoTime() + HANDOVER_NANOS;
             }
-            publish(pass.ability(), pass.problems());
-            return hasApplication || pass.isBusy();
+            commands.update(pass.standings());
+            servedKeys.update(pass.servedAddresses());
+            List<Problem> all = new ArrayList<>(pass.problems());
+            all.addAll(commands.problems(now.configuration().floating().stream()
+                    .map(FloatingSettings::name)
+                    .collect(Collectors.toSet())));
+            publish(pass.ability(), all);
+            if (hasApplication || pass.isBusy()) {
+                return BUSY_INTERVAL_MILLIS;
+            }
+            return pass.isProbingNodes() ? PROBING_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.debug("A pass over the floating addresses has failed", e);
             memory.ports.closeAll();
@@ -143,10 +184,14 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                     .collect(Collectors.toMap(
                             FloatingSettings::name,
                             floating -> new Fitness(0, floating.addresses().size(), false)));
+            commands.update(wanted.stream()
+                    .collect(Collectors.toMap(
+                            FloatingSettings::name, floating -> new Standing(State.FAULT, floating.priority(nodeId)))));
+            servedKeys.update(Map.of());
             publish(
                     new Ability(unfit, ability.presence()),
                     List.of(new Problem("floating", "This node cannot serve floating addresses: " + e)));
-            return false;
+            return IDLE_INTERVAL_MILLIS;
         }
     }
 
@@ -170,6 +215,9 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
             wakeups.release();
             try {
                 running.join(STOP_TIMEOUT_MILLIS);
+                if (!commands.awaitIdle(Duration.ofMillis(STOP_TIMEOUT_MILLIS))) {
+                    LOG.warn("A notify command of a floating address is still running. The node stops without it.");
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

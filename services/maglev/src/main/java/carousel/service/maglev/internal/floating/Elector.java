@@ -3,11 +3,14 @@ package carousel.service.maglev.internal.floating;
 import carousel.api.cpg.GroupMember;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
+import carousel.service.maglev.internal.agreement.LinkReport;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
+import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
 import carousel.service.maglev.internal.floating.FloatingStatus.Role;
@@ -50,9 +53,10 @@ public final class Elector {
     private final int nodeId;
     private final EventLoop loop;
     private final BooleanSupplier isQuorate;
-    private final Consumer<OwnerCandidacy> group;
+    private final Consumer<ElectionMessage> group;
     private final FloatingHost host;
     private final OwnerElection election = new OwnerElection();
+    private final Reachability reachability;
     private final LoopTimer refreshTimer;
     private final LoopTimer exchangeTimeout;
 
@@ -61,6 +65,9 @@ public final class Elector {
 
     /** By name and node id, the MAC addresses of the present and former owners. */
     private final Map<String, Map<Integer, Set<Long>>> ownerMacs = new HashMap<>();
+
+    /** By node id, the MAC addresses of the present and former members. */
+    private final Map<Integer, Set<Long>> memberMacs = new HashMap<>();
 
     private final Map<String, OptionalInt> loggedOwners = new HashMap<>();
     private List<FloatingSettings> settings = List.of();
@@ -76,14 +83,18 @@ public final class Elector {
     /** The last candidacy that was sent to the current members, or null. */
     private @Nullable OwnerCandidacy sent;
 
+    /** The same for the report. */
+    private @Nullable LinkReport sentReport;
+
     /** {@code group} multicasts to all members, including this one. */
     public Elector(
-            int nodeId, EventLoop loop, BooleanSupplier isQuorate, Consumer<OwnerCandidacy> group, FloatingHost host) {
+            int nodeId, EventLoop loop, BooleanSupplier isQuorate, Consumer<ElectionMessage> group, FloatingHost host) {
         this.nodeId = nodeId;
         this.loop = loop;
         this.isQuorate = isQuorate;
         this.group = group;
         this.host = host;
+        reachability = new Reachability(nodeId);
         refreshTimer = loop.newTimer(this::refresh);
         exchangeTimeout = loop.newTimer(this::endExchange);
     }
@@ -109,7 +120,9 @@ public final class Elector {
     public void membershipChanged(List<GroupMember> members, boolean hasOldNodes) {
         election.membershipChanged(members);
         isMember = !members.isEmpty();
+        reachability.membershipChanged(members);
         sent = null;
+        sentReport = null;
         changedNanos = loop.nanoTime();
         exchangeTimeout.start(hasOldNodes ? MIXED_EXCHANGE_TIMEOUT_NANOS : EXCHANGE_TIMEOUT_NANOS);
         refresh();
@@ -125,7 +138,21 @@ public final class Elector {
         }
     }
 
-    public void delivered(GroupMember sender, OwnerCandidacy candidacy) {
+    /** Returns whether a member runs release 0.3.0. That is known only while floating addresses are configured. */
+    public boolean hasRelease030() {
+        return reachability.hasRelease030();
+    }
+
+    public void delivered(GroupMember sender, ElectionMessage message) {
+        if (message instanceof OwnerCandidacy candidacy) {
+            apply(sender, candidacy);
+        } else if (message instanceof LinkReport report && election.isMember(sender)) {
+            reachability.delivered(sender, report);
+        }
+        refresh();
+    }
+
+    private void apply(GroupMember sender, OwnerCandidacy candidacy) {
         boolean wasExchanging = election.isExchanging();
         election.delivered(sender, candidacy);
         if (wasExchanging && !election.isExchanging()) {
@@ -136,7 +163,11 @@ public final class Elector {
                 rememberOwner(name, sender, candidacy);
             }
         });
-        refresh();
+        // A candidacy for an earlier membership may have lost the report that preceded it.
+        if (election.isMember(sender) && candidacy.view() == election.view()) {
+            reachability.delivered(sender, candidacy);
+            memberMacs.put(sender.nodeId(), candidacy.presence().macAddresses());
+        }
     }
 
     private void rememberOwner(String name, GroupMember owner, OwnerCandidacy candidacy) {
@@ -151,8 +182,10 @@ public final class Elector {
             return;
         }
         boolean hasQuorum = isQuorate.getAsBoolean();
+        long now = loop.nanoTime();
+        reachability.update(settings, ability.links(), now);
         if (!settings.isEmpty()) {
-            refreshTimer.start(REFRESH_NANOS);
+            refreshTimer.start(reachability.nanosUntilVerdict(now).orElse(REFRESH_NANOS));
         }
         assignment = assign(hasQuorum);
         host.assign(assignment);
@@ -162,7 +195,14 @@ public final class Elector {
             logOwner(floating, hasQuorum);
         }
         OwnerCandidacy candidacy = new OwnerCandidacy(election.view(), false, bids, ability.presence());
-        if (isMember && !candidacy.equals(sent) && (sent != null || !bids.isEmpty())) {
+        if (!isMember || (sent == null && bids.isEmpty())) {
+            return;
+        }
+        if (!ability.links().equals(sentReport)) {
+            sentReport = ability.links();
+            group.accept(ability.links());
+        }
+        if (!candidacy.equals(sent)) {
             sent = candidacy;
             group.accept(candidacy);
         }
@@ -189,7 +229,10 @@ public final class Elector {
                             .flatMap(Set::stream)
                             .collect(Collectors.toUnmodifiableSet()));
         }
-        return new Assignment(owned, exchanges, hops, macs);
+        Map<Long, Integer> nodeIdsByMac = new HashMap<>();
+        memberMacs.forEach((id, ofMember) -> ofMember.forEach(mac -> nodeIdsByMac.put(mac, id)));
+        boolean isSettled = isMember && hasQuorum && !election.isExchanging();
+        return new Assignment(owned, exchanges, isSettled, hops, macs, nodeIdsByMac, reachability.state());
     }
 
     private static void addHops(FloatingSettings floating, OwnerCandidacy standby, Map<InetAddress, InetAddress> hops) {
@@ -207,20 +250,39 @@ public final class Elector {
                         floating.name(), new Fitness(0, floating.addresses().size(), true));
     }
 
+    /** Returns how many addresses of a set this node offers to serve. */
+    private int usable(FloatingSettings floating) {
+        return Math.max(0, fitness(floating).usable() - reachability.countYielded(floating));
+    }
+
+    private int priority(FloatingSettings floating) {
+        return floating.effectivePriority(nodeId, fitness(floating).priorityChange());
+    }
+
+    private boolean mayPreempt(FloatingSettings floating, int usable, long now) {
+        String name = floating.name();
+        // With weights, the delay begins when this node's priority exceeds the owner's, as in keepalived.
+        boolean isOutranked = floating.checks().stream().anyMatch(check -> !check.isRequired())
+                && election.ownerPriority(name) >= priority(floating);
+        if (usable == 0 || isOutranked) {
+            eligibleSinceNanos.remove(name);
+            return false;
+        }
+        long eligibleNanos = now - eligibleSinceNanos.computeIfAbsent(name, key -> now);
+        return floating.preemption().appliesTo(nodeId)
+                && !election.isExchanging()
+                && reachability.mayPreempt(floating, election.owner(name), ability.links(), now)
+                && eligibleNanos
+                        >= TimeUnit.MILLISECONDS.toNanos(floating.preemption().delayMillis());
+    }
+
     private Bid bid(FloatingSettings floating, boolean hasQuorum) {
         String name = floating.name();
         long now = loop.nanoTime();
         Fitness fitness = fitness(floating);
-        int usable = hasQuorum ? fitness.usable() : 0;
-        boolean mayPreempt = false;
-        if (usable == 0) {
-            eligibleSinceNanos.remove(name);
-        } else {
-            long eligibleNanos = now - eligibleSinceNanos.computeIfAbsent(name, key -> now);
-            mayPreempt =
-                    floating.preempt() && eligibleNanos >= TimeUnit.MILLISECONDS.toNanos(floating.preemptDelayMillis());
-        }
-        int priority = floating.priority(nodeId);
+        int usable = hasQuorum ? usable(floating) : 0;
+        boolean mayPreempt = mayPreempt(floating, usable, now);
+        int priority = priority(floating);
         boolean isPending =
                 priority > 0 && (fitness.isPending() || !hasQuorum) && now - changedNanos < MAX_PENDING_NANOS;
         Tenure elsewhere = election.owner(name).isPresent() ? Tenure.OTHER_NODE : Tenure.VACANT;
@@ -242,11 +304,15 @@ public final class Elector {
         OptionalInt before = loggedOwners.put(floating.name(), owner);
         if (owner.isPresent() && !owner.equals(before)) {
             LOG.info(
-                    "Node {}{} owns the floating address {}.",
-                    Integer.toUnsignedString(owner.getAsInt()),
+                    "{}{} owns the floating address {}.",
+                    host.nodeNames().describe(owner.getAsInt()),
                     owner.getAsInt() == nodeId ? " (this node)" : "",
                     floating.name());
         } else if (owner.isEmpty() && before != null && before.isPresent()) {
+            if (hasQuorum && fitness(floating).abstention() == Abstention.SINGLETON) {
+                LOG.info("The floating address {} has no owner until its application runs.", floating.name());
+                return;
+            }
             LOG.warn(
                     "The floating address {} has no owner {}.",
                     floating.name(),
@@ -256,16 +322,29 @@ public final class Elector {
 
     public List<FloatingStatus> statuses() {
         boolean hasQuorum = isQuorate.getAsBoolean();
-        return settings.stream()
-                .map(floating -> new FloatingStatus(
-                        floating.name(),
-                        floating.addresses().stream()
-                                .map(FloatingSettings.Address::address)
-                                .toList(),
-                        owner(floating, hasQuorum),
-                        floating.priority(nodeId),
-                        role(floating, hasQuorum)))
+        return settings.stream().map(floating -> status(floating, hasQuorum)).toList();
+    }
+
+    private FloatingStatus status(FloatingSettings floating, boolean hasQuorum) {
+        List<InetAddress> addresses = floating.addresses().stream()
+                .map(FloatingSettings.Address::address)
                 .toList();
+        Map<InetAddress, String> obstacles = new HashMap<>();
+        for (InetAddress address : addresses) {
+            String reason = hasQuorum ? ability.obstacles().get(address) : "This node has no quorum.";
+            if (reason != null) {
+                obstacles.put(address, reason);
+            }
+        }
+        OptionalInt owner = owner(floating, hasQuorum);
+        return new FloatingStatus(
+                floating.name(),
+                addresses,
+                owner,
+                owner.isPresent() ? host.nodeNames().name(owner.getAsInt()) : "",
+                priority(floating),
+                role(floating, hasQuorum),
+                obstacles);
     }
 
     private Role role(FloatingSettings floating, boolean hasQuorum) {
@@ -276,10 +355,10 @@ public final class Elector {
         if (!hasQuorum) {
             return Role.NO_QUORUM;
         }
-        if (fitness.awaitsSingleton()) {
-            return Role.STANDBY;
+        if (fitness.abstention() != Abstention.NONE) {
+            return fitness.abstention() == Abstention.SINGLETON ? Role.STANDBY : Role.MAINTENANCE;
         }
-        if (fitness.usable() == 0) {
+        if (usable(floating) == 0) {
             return fitness.isPending() ? Role.PENDING : Role.BLOCKED;
         }
         return assignment.owned().contains(floating.name()) ? Role.OWNER : Role.STANDBY;

@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.floating;
 
+import carousel.api.node.NodeNames;
+import carousel.service.maglev.internal.agreement.LinkReport;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import java.net.InetAddress;
 import java.util.Map;
@@ -14,31 +16,65 @@ public interface FloatingHost {
      * @param owned the names of the sets that this node must serve
      * @param exchanges the number of completed exchanges. A former partition may have had another owner, so the node
      *     announces its addresses again when this changes
+     * @param isSettled whether this node has quorum and knows the owners
      * @param standbyHops for owned addresses, another balancer that can take their packets if this node is killed
-     * @param ownerMacs by name, the MAC addresses of present and former owners, whose responses are not conflicts
+     * @param ownerMacs by name, the MAC addresses of present and former owners, whose responses are expected while the
+     *     addresses move
+     * @param nodeIdsByMac the present and former members
      */
     record Assignment(
             Set<String> owned,
             long exchanges,
+            boolean isSettled,
             Map<InetAddress, InetAddress> standbyHops,
-            Map<String, Set<Long>> ownerMacs) {
-        public static final Assignment NONE = new Assignment(Set.of(), 0, Map.of(), Map.of());
+            Map<String, Set<Long>> ownerMacs,
+            Map<Long, Integer> nodeIdsByMac,
+            LinkState links) {
+        public static final Assignment NONE =
+                new Assignment(Set.of(), 0, false, Map.of(), Map.of(), Map.of(), new LinkState(Map.of(), Map.of()));
+    }
+
+    /**
+     * What the members know about the networks of the floating addresses.
+     *
+     * @param reports the other members' reports, by node id
+     * @param cutOff the addresses whose network this node does not reach, each with a node that does
+     */
+    record LinkState(Map<Integer, LinkReport> reports, Map<InetAddress, Integer> cutOff) {}
+
+    /** Why a node without a problem does not bid. */
+    enum Abstention {
+        NONE,
+        /** The singleton application does not run on this node. */
+        SINGLETON,
+        /** An administrator has put the node in standby. */
+        MAINTENANCE
     }
 
     /**
      * Whether this node can serve a set of addresses. The first three components are those of {@code OwnerCandidacy.Bid}.
      *
-     * @param awaitsSingleton whether the only obstacle is that this node does not run the singleton application
+     * @param priorityChange the sum of the weights that the checks' results add to the priority
      */
-    record Fitness(int usable, int total, boolean isPending, boolean awaitsSingleton) {
+    record Fitness(int usable, int total, boolean isPending, int priorityChange, Abstention abstention) {
         public Fitness(int usable, int total, boolean isPending) {
-            this(usable, total, isPending, false);
+            this(usable, total, isPending, 0, Abstention.NONE);
         }
     }
 
-    /** What the host reports to the election. {@code fitness} is by name. */
-    record Ability(Map<String, Fitness> fitness, Presence presence) {
+    /**
+     * What the host reports to the election.
+     *
+     * @param fitness by name
+     * @param obstacles for each address that this node knows it cannot serve, the reason
+     */
+    record Ability(
+            Map<String, Fitness> fitness, Presence presence, LinkReport links, Map<InetAddress, String> obstacles) {
         static final Ability NONE = new Ability(Map.of(), Presence.NONE);
+
+        public Ability(Map<String, Fitness> fitness, Presence presence) {
+            this(fitness, presence, LinkReport.NONE, Map.of());
+        }
     }
 
     /**
@@ -46,4 +82,9 @@ public interface FloatingHost {
      * releases its addresses if the event loop hangs.
      */
     void assign(Assignment assignment);
+
+    /** Returns the names for messages, without blocking. */
+    default NodeNames nodeNames() {
+        return NodeNames.NONE;
+    }
 }

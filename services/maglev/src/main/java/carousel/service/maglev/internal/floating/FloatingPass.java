@@ -1,17 +1,23 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.api.config.AddressText;
+import carousel.api.node.NodeNames;
+import carousel.service.maglev.internal.agreement.LinkReport;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.config.FloatingSettings.Address;
-import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
+import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
+import carousel.service.maglev.internal.floating.NotifyCommands.Standing;
+import carousel.service.maglev.internal.floating.NotifyCommands.State;
+import carousel.service.maglev.internal.floating.OwnerRequirements.Verdict;
 import carousel.service.maglev.internal.host.NeighbourPort;
 import carousel.service.maglev.internal.plane.FloatingNetwork;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Lease;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
+import carousel.service.maglev.internal.plane.SubnetRoutes;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
@@ -23,12 +29,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +53,9 @@ final class FloatingPass {
     /** How long a node stays out of the election after the kernel has rejected its address. */
     private static final long REJECTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** For this long after a change of the owner, the kernel of a killed owner may still answer. */
+    private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(FloatingNetwork.LEASE_SECONDS + 2);
+
     /** What the passes remember about one address. */
     private static final class Slot {
         final AddressWatch watch = new AddressWatch();
@@ -54,6 +65,10 @@ final class FloatingPass {
         Place served;
 
         long exchanges;
+
+        /** When this node gained the address, or when the last exchange confirmed it. */
+        long electedNanos;
+
         long leaseNanos;
         String leaseError = "";
     }
@@ -61,6 +76,7 @@ final class FloatingPass {
     /** The state that outlives a pass. */
     static final class Memory {
         private final Map<InetAddress, Slot> slots = new ConcurrentHashMap<>();
+        private final SubnetRoutes routes = new SubnetRoutes();
         final NeighbourPorts ports = new NeighbourPorts((address, mac) -> {
             Slot slot = slots.get(address);
             if (slot != null) {
@@ -69,6 +85,9 @@ final class FloatingPass {
         });
     }
 
+    private final int nodeId;
+    private final NodeNames names;
+    private final LinkSurvey survey;
     private final Memory memory;
     private final FloatingNetwork network;
     private final AddressReadiness readiness;
@@ -78,12 +97,25 @@ final class FloatingPass {
     private final Set<InetAddress> seen = new HashSet<>();
     private final Set<InetAddress> served = new HashSet<>();
     private final Set<Lease> leases = new HashSet<>();
+    private final Map<Lease, Integer> subnets = new LinkedHashMap<>();
+    private final Map<InetAddress, String> obstacles = new HashMap<>();
+    private final Map<String, Standing> standings = new HashMap<>();
+    private final Map<String, List<InetAddress>> servedByName = new HashMap<>();
     private final Map<InetAddress, InetAddress> ownHops = new HashMap<>();
     private final Map<InetAddress, InetAddress> standbyHops = new HashMap<>();
     private final Map<String, Fitness> fitness = new HashMap<>();
     private final List<Problem> problems = new ArrayList<>();
 
-    FloatingPass(Memory memory, FloatingNetwork network, AddressReadiness readiness, Assignment assignment) {
+    FloatingPass(
+            int nodeId,
+            NodeNames names,
+            Memory memory,
+            FloatingNetwork network,
+            AddressReadiness readiness,
+            Assignment assignment) {
+        this.nodeId = nodeId;
+        this.names = names;
+        survey = new LinkSurvey(network, assignment, names);
         this.memory = memory;
         this.network = network;
         this.readiness = readiness;
@@ -91,27 +123,60 @@ final class FloatingPass {
         ownMacs = new HashSet<>(network.macAddresses());
     }
 
-    /** Handles one set of addresses. {@code requirements} is the result of its checks. */
-    void visit(FloatingSettings floating, Status requirements) {
-        boolean isStandby = requirements.equals(OwnerRequirements.SINGLETON_STANDBY);
+    /** Handles one set of addresses. */
+    void visit(FloatingSettings floating, Verdict verdict) {
+        Status requirements = verdict.status();
         int earlierProblems = problems.size();
-        if (requirements.level() == Level.BLOCKED && !isStandby) {
+        boolean hasFailed = requirements.level() == Level.BLOCKED && verdict.abstention() == Abstention.NONE;
+        if (hasFailed) {
             problems.add(new Problem("floating " + floating.name(), requirements.reason()));
         }
+        verdict.warnings().forEach(warning -> problems.add(new Problem("floating " + floating.name(), warning)));
         int usable = 0;
         boolean isPending = false;
         for (Address address : floating.addresses()) {
             seen.add(address.address());
+            if (hasFailed) {
+                obstacles.put(address.address(), requirements.reason());
+            }
             try {
                 Level level = visit(floating, address, requirements.level());
                 usable += level == Level.READY ? 1 : 0;
                 isPending |= level == Level.PENDING;
             } catch (IOException e) {
-                report(address, String.valueOf(e.getMessage()));
+                block(address, String.valueOf(e.getMessage()));
             }
         }
-        boolean awaitsSingleton = isStandby && problems.size() == earlierProblems;
-        fitness.put(floating.name(), new Fitness(usable, floating.addresses().size(), isPending, awaitsSingleton));
+        boolean hasProblem = problems.size() > earlierProblems;
+        Fitness result = new Fitness(
+                usable,
+                floating.addresses().size(),
+                isPending || (usable > 0 && verdict.isPending()),
+                verdict.priorityChange(),
+                hasProblem && verdict.abstention() == Abstention.SINGLETON ? Abstention.NONE : verdict.abstention());
+        fitness.put(floating.name(), result);
+        recordStanding(floating, result);
+    }
+
+    private void recordStanding(FloatingSettings floating, Fitness result) {
+        List<InetAddress> all =
+                floating.addresses().stream().map(Address::address).toList();
+        List<InetAddress> own = all.stream().filter(served::contains).toList();
+        boolean isBlocked = result.abstention() == Abstention.NONE
+                && ((result.usable() == 0 && !result.isPending())
+                        || assignment.links().cutOff().keySet().containsAll(all));
+        State state = isBlocked ? State.FAULT : State.BACKUP;
+        if (!own.isEmpty()) {
+            state = State.MASTER;
+            servedByName.put(floating.name(), own);
+        }
+        standings.put(
+                floating.name(), new Standing(state, floating.effectivePriority(nodeId, result.priorityChange())));
+    }
+
+    private void block(Address address, String message) {
+        report(address, message);
+        obstacles.put(address.address(), message);
     }
 
     private void report(Address address, String message) {
@@ -121,24 +186,34 @@ final class FloatingPass {
     private Level visit(FloatingSettings floating, Address address, Level requirements) throws IOException {
         InetAddress ip = address.address();
         Slot slot = memory.slots.computeIfAbsent(ip, key -> new Slot());
-        String key = MapKeys.PREFIX + "floating." + floating.name() + ".interface";
-        Place place = network.place(ip, address.prefixLength(), floating.interfaces(), key);
+        FloatingSettings.Interfaces interfaces = floating.interfacesOf(address);
+        Place place = network.place(ip, interfaces.names(), interfaces.key());
         ownMacs.add(place.mac());
-        NeighbourPort port = memory.ports.use(place, ip);
-        Level level = worse(requirements, address.isBalanced() ? balancing(address) : leasing(address, slot));
-        Set<Long> owners = assignment.ownerMacs().getOrDefault(floating.name(), Set.of());
-        slot.watch.update(mac -> ownMacs.contains(mac) || owners.contains(mac), nowNanos);
-        level = worse(level, exclusivity(address, place, slot.watch));
+        NeighbourPorts.Entry entry = memory.ports.use(place, ip);
+        NeighbourPort port = entry.port();
+        if (floating.verifiesLink()) {
+            survey.add(entry, place, ip);
+        }
+        if (isLeased(address)) {
+            checkLeasable(address, slot);
+        }
+        Level level = address.isBalanced() ? worse(requirements, balancing(address)) : requirements;
+        boolean isAssigned = assignment.owned().contains(floating.name());
+        Set<Long> owners = isAssigned && isHandedOver(slot)
+                ? Set.of()
+                : assignment.ownerMacs().getOrDefault(floating.name(), Set.of());
+        slot.watch.update(mac -> ownMacs.contains(mac) || owners.contains(mac), assignment.isSettled(), nowNanos);
+        level = worse(level, exclusivity(address, place, slot));
         if (level == Level.READY && address.isBalanced()) {
             place.ownAddress().ifPresent(own -> ownHops.put(ip, own));
         }
-        boolean isOwner = level == Level.READY && assignment.owned().contains(floating.name());
+        boolean isOwner = level == Level.READY && isAssigned;
         if (isOwner) {
             serve(address, place, slot);
         }
         try {
-            if (isOwner && slot.watch.takeAnnouncement(nowNanos)) {
-                port.announce(ip);
+            if (isOwner) {
+                announce(port, ip, slot.watch, floating.announcements());
             }
             if (slot.watch.takeProbe(isOwner, nowNanos)) {
                 port.probe(ip, place.ownAddress().orElse(InetAddress.getByAddress(new byte[ip.getAddress().length])));
@@ -149,20 +224,48 @@ final class FloatingPass {
         return level;
     }
 
+    private void announce(
+            NeighbourPort port, InetAddress ip, AddressWatch watch, FloatingSettings.Announcements settings)
+            throws IOException {
+        try {
+            for (int left = watch.takeAnnouncements(settings, nowNanos); left > 0; left--) {
+                port.announce(ip);
+            }
+        } catch (IOException e) {
+            watch.restartAnnouncements(); // the announcements of many addresses can fill the send buffer
+            throw e;
+        }
+    }
+
+    /** Returns whether this node has served an address for so long that no former owner may still answer. */
+    private boolean isHandedOver(Slot slot) {
+        return slot.served != null
+                && slot.exchanges == assignment.exchanges()
+                && nowNanos - slot.electedNanos >= HANDOVER_NANOS;
+    }
+
+    /** Returns whether the owner puts an address on its interface, because the host itself must get packets. */
+    private boolean isLeased(Address address) {
+        return !address.isBalanced()
+                || readiness.configuration().addresses().stream()
+                        .anyMatch(service ->
+                                service.otherPortsLocal() && service.address().equals(address.address()));
+    }
+
     private static Level worse(Level first, Level second) {
         return first.compareTo(second) <= 0 ? first : second;
     }
 
     private Level balancing(Address address) {
-        Status status = readiness.of(address.address());
+        Status status = readiness.forOwner(address.address());
         if (!readiness.addresses().containsKey(address.address())) {
             report(address, "This node does not balance the address. Give it a key maglev.tunnel.ID, or priority 0.");
         }
         return status.level();
     }
 
-    private Level leasing(Address address, Slot slot) throws IOException {
-        Optional<String> holder = network.otherHolder(address.address());
+    private void checkLeasable(Address address, Slot slot) throws IOException {
+        Optional<String> holder = network.otherHolder(address.address(), address.isBalanced());
         if (holder.isPresent()) {
             throw new IOException("The address is already configured on " + holder.get()
                     + ". Remove it there, and stop any other program that manages it, such as keepalived.");
@@ -170,35 +273,46 @@ final class FloatingPass {
         if (!slot.leaseError.isEmpty() && nowNanos - slot.leaseNanos < REJECTION_NANOS) {
             throw new IOException(slot.leaseError);
         }
-        return Level.READY;
     }
 
-    private Level exclusivity(Address address, Place place, AddressWatch watch) {
+    private Level exclusivity(Address address, Place place, Slot slot) {
+        AddressWatch watch = slot.watch;
         if (watch.rival().isEmpty()) {
             return watch.isFree() ? Level.READY : Level.PENDING;
         }
-        byte[] mac = ByteBuffer.allocate(Long.BYTES)
-                .putLong(watch.rival().getAsLong())
-                .array();
-        report(
-                address,
-                "Another host (" + HexFormat.ofDelimiter(":").formatHex(mac, 2, Long.BYTES) + " on " + place.name()
-                        + ") already answers for the address. Remove the address there, or choose an unused one."
-                        + (address.isBalanced() ? " If that host is a backend, set arp_ignore = 1 on it." : ""));
-        return watch.isFree() ? Level.READY : Level.BLOCKED;
+        long mac = watch.rival().getAsLong();
+        byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(mac).array();
+        String where = HexFormat.ofDelimiter(":").formatHex(bytes, 2, Long.BYTES) + " on " + place.name();
+        Integer node = assignment.nodeIdsByMac().get(mac);
+        String message = node != null && slot.served != null
+                ? "Conflict: the address has two owners, this node and " + names.describe(node) + " with " + where
+                        + ". If the ring is partitioned, repair its network. Otherwise remove the address there."
+                : "Another host (" + where
+                        + ") already answers for the address. Remove the address there, or choose an unused one.";
+        message += address.isBalanced() ? " If that host is a backend, set arp_ignore = 1 on it." : "";
+        if (watch.isFree()) {
+            report(address, message);
+            return Level.READY;
+        }
+        block(address, message);
+        return Level.BLOCKED;
     }
 
     private void serve(Address address, Place place, Slot slot) throws IOException {
         InetAddress ip = address.address();
-        boolean isNew = !place.equals(slot.served);
-        if (address.isBalanced()) {
+        boolean isNew = slot.served == null || slot.served.index() != place.index() || slot.served.mac() != place.mac();
+        InetAddress hop = assignment.standbyHops().get(ip);
+        if (hop != null && place.ownAddress().isPresent()) {
+            standbyHops.put(ip, hop);
+        }
+        if (!isLeased(address)) {
             memory.ports.answerFor(place, ip);
-            InetAddress hop = assignment.standbyHops().get(ip);
-            if (hop != null && place.ownAddress().isPresent()) {
-                standbyHops.put(ip, hop);
-            }
         } else {
-            boolean wasMissing = lease(new Lease(ip, address.prefixLength(), place.index()), place, slot);
+            Lease lease = Lease.of(ip, address.prefixLength(), place);
+            boolean wasMissing = lease(lease, place, slot);
+            if (network.needsRoute(lease, address.prefixLength())) {
+                subnets.put(lease, address.prefixLength());
+            }
             if (wasMissing && !isNew) {
                 LOG.warn("The floating address {} was missing on {}. Restored it.", AddressText.of(ip), place.name());
                 slot.watch.restartAnnouncements();
@@ -209,6 +323,7 @@ final class FloatingPass {
         }
         if (isNew || slot.exchanges != assignment.exchanges()) {
             slot.watch.restartAnnouncements();
+            slot.electedNanos = nowNanos;
         }
         slot.served = place;
         slot.exchanges = assignment.exchanges();
@@ -221,6 +336,9 @@ final class FloatingPass {
         if (isMissing || nowNanos - slot.leaseNanos >= RENEWAL_NANOS) {
             slot.leaseNanos = nowNanos;
             try {
+                if (network.precedesHostAddresses(lease)) {
+                    network.end(lease); // the kernel appends a new address
+                }
                 network.renew(lease);
                 slot.leaseError = "";
             } catch (IOException e) {
@@ -242,12 +360,16 @@ final class FloatingPass {
             }
         });
         memory.slots.keySet().retainAll(seen);
+        attempt(() -> survey.run(nodeId, seen, served, nowNanos));
+        problems.addAll(survey.problems());
+        obstacles.putAll(survey.obstacles());
         attempt(memory.ports::endPass);
         for (Lease lease : network.leases()) {
             if (!leases.contains(lease)) {
                 attempt(() -> network.end(lease));
             }
         }
+        attempt(() -> network.setSubnetRoutes(memory.routes, subnets));
         attempt(() -> network.setStandbyRoutes(readiness.state().settings().device(), standbyHops));
     }
 
@@ -266,12 +388,34 @@ final class FloatingPass {
     /** Returns whether a probe, an announcement or the renewal of a lease is due within a second. */
     boolean isBusy() {
         return !leases.isEmpty()
+                || survey.isInDoubt()
                 || fitness.values().stream().anyMatch(Fitness::isPending)
                 || memory.slots.values().stream().anyMatch(slot -> slot.served != null && slot.watch.isAnnouncing());
     }
 
+    /** Returns whether the node probes other nodes. */
+    boolean isProbingNodes() {
+        return survey.hasPeers();
+    }
+
     Ability ability() {
-        return new Ability(Map.copyOf(fitness), new Presence(Set.copyOf(ownMacs), Map.copyOf(ownHops)));
+        Set<InetAddress> lastResort =
+                seen.stream().filter(readiness::isLastResort).collect(Collectors.toUnmodifiableSet());
+        return new Ability(
+                Map.copyOf(fitness),
+                new Presence(Set.copyOf(ownMacs), Map.copyOf(ownHops)),
+                new LinkReport(survey.links(), lastResort),
+                Map.copyOf(obstacles));
+    }
+
+    /** Returns this node's state for each set, by name. */
+    Map<String, Standing> standings() {
+        return standings;
+    }
+
+    /** Returns the addresses that this node serves, by the name of their set. */
+    Map<String, List<InetAddress>> servedAddresses() {
+        return servedByName;
     }
 
     List<Problem> problems() {

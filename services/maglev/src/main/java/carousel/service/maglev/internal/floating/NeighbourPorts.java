@@ -7,20 +7,25 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ObjLongConsumer;
 
 /** Keeps one {@link NeighbourPort} open for each interface and IP version that a pass has used. Not thread-safe. */
 final class NeighbourPorts {
-    private record Key(int link, long mac, boolean isV6) {
+    /** One IP version on one interface. */
+    record Key(int link, long mac, boolean isV6) {
         Key(Place place, InetAddress address) {
             this(place.index(), place.mac(), address instanceof Inet6Address);
         }
     }
 
+    /** An open port, and what is known about the hosts that it reaches. */
+    record Entry(Key key, NeighbourPort port, LinkWatch watch) {}
+
     private final ObjLongConsumer<InetAddress> claims;
-    private final Map<Key, NeighbourPort> ports = new HashMap<>();
+    private final Map<Key, Entry> ports = new HashMap<>();
 
     /** The ports that the current pass has used, with the addresses to answer for. */
     private final Map<Key, Set<InetAddress>> used = new HashMap<>();
@@ -30,22 +35,27 @@ final class NeighbourPorts {
     }
 
     /** Returns the port for an address, and opens it if necessary. */
-    NeighbourPort use(Place place, InetAddress address) throws IOException {
+    Entry use(Place place, InetAddress address) throws IOException {
         Key key = new Key(place, address);
-        NeighbourPort port = ports.get(key);
-        if (port == null) {
+        Entry entry = ports.get(key);
+        if (entry == null) {
+            LinkWatch watch = new LinkWatch();
+            NeighbourPort.Listener listener = (sender, mac, isResponse) -> {
+                claims.accept(sender, mac);
+                watch.received(sender, mac, isResponse);
+            };
             try {
-                port = new NeighbourPort(key.link(), key.mac(), key.isV6(), claims);
+                entry = new Entry(key, new NeighbourPort(key.link(), key.mac(), key.isV6(), listener), watch);
             } catch (IOException e) {
                 throw new IOException(
                         "Cannot open a packet socket on " + place.name() + " (" + e.getMessage()
                                 + "). Run the node as root or with CAP_NET_RAW, and allow it AF_PACKET.",
                         e);
             }
-            ports.put(key, port);
+            ports.put(key, entry);
         }
         used.computeIfAbsent(key, unused -> new HashSet<>());
-        return port;
+        return entry;
     }
 
     /** Makes the port respond for an address from the end of this pass until the end of the next. */
@@ -58,15 +68,15 @@ final class NeighbourPorts {
         Map<Key, Set<InetAddress>> wanted = Map.copyOf(used);
         used.clear();
         IOException failure = null;
-        for (Map.Entry<Key, NeighbourPort> entry : Map.copyOf(ports).entrySet()) {
-            Set<InetAddress> addresses = wanted.get(entry.getKey());
+        for (Entry entry : List.copyOf(ports.values())) {
+            Set<InetAddress> addresses = wanted.get(entry.key());
             if (addresses == null) {
-                entry.getValue().close();
-                ports.remove(entry.getKey());
+                entry.port().close();
+                ports.remove(entry.key());
                 continue;
             }
             try {
-                entry.getValue().answerFor(addresses);
+                entry.port().answerFor(addresses);
             } catch (IOException e) {
                 failure = new IOException("Cannot join an IPv6 multicast group: " + e.getMessage(), e);
             }
@@ -77,7 +87,7 @@ final class NeighbourPorts {
     }
 
     void closeAll() {
-        ports.values().forEach(NeighbourPort::close);
+        ports.values().forEach(entry -> entry.port().close());
         ports.clear();
         used.clear();
     }

@@ -46,6 +46,10 @@ final class OwnerElection {
         return members.hashCode();
     }
 
+    boolean isMember(GroupMember member) {
+        return members.contains(member);
+    }
+
     boolean isExchanging() {
         return isExchanging;
     }
@@ -152,6 +156,11 @@ final class OwnerElection {
     /** Returns the owner. During an exchange, it is the previous owner, which may have left. */
     Optional<GroupMember> owner(String name) {
         return Optional.ofNullable(owners.get(name));
+    }
+
+    /** Returns the priority in the owner's bid, or 0 if there is none. */
+    int ownerPriority(String name) {
+        return owner(name).map(member -> bid(name, member)).map(Bid::priority).orElse(0);
     }
 
     /** Returns the candidacy of the best eligible member other than the owner. */

@@ -1,29 +1,93 @@
 package carousel.service.maglev.internal.floating;
 
+import carousel.api.maintenance.Maintenance;
+import carousel.api.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.service.maglev.internal.config.FloatingSettings;
-import carousel.service.maglev.internal.health.Probe;
+import carousel.service.maglev.internal.config.FloatingSettings.TrackedCheck;
+import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
 import carousel.service.maglev.internal.reconcile.HealthFinding;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Evaluates the checks and the supervised application that the owner of a floating address needs. Thread-safe. */
+/** Evaluates the checks, the supervised application and the maintenance mode for an owner. Thread-safe. */
 public final class OwnerRequirements {
+    private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
+
     /** The normal state of a node that does not run the singleton. It must not own the addresses, but has no problem. */
-    static final Status SINGLETON_STANDBY = Status.blocked("The singleton application does not run on this node.");
+    private static final Status SINGLETON_STANDBY = Status.blocked("The singleton application does not run here.");
+
+    /**
+     * The result for one set of addresses.
+     *
+     * @param isPending whether a weighted check has no result yet
+     * @param warnings the problems that do not prevent the node from owning the addresses
+     */
+    record Verdict(Status status, Abstention abstention, int priorityChange, boolean isPending, List<String> warnings) {
+        static Verdict abstaining(Abstention abstention) {
+            return new Verdict(Status.blocked(""), abstention, 0, false, List.of());
+        }
+    }
 
     private final AtomicBoolean isPolling = new AtomicBoolean();
+    private volatile Runnable changed = () -> {};
     private volatile @Nullable Sam sam;
 
     /** The result of the last poll; null before the first. */
     private volatile @Nullable List<ApplicationStatus> applications;
+
+    /** It stays while the service is absent, as during an update of its bundle. */
+    private volatile MaintenanceState modes = MaintenanceState.NONE;
+
+    // Guarded by this.
+    private @Nullable Maintenance maintenance;
+    private @Nullable AutoCloseable maintenanceTrack;
+
+    /** Sets the listener for changes of the applications and the maintenance modes. It must not block. */
+    void onChange(Runnable listener) {
+        changed = listener;
+    }
+
+    public synchronized void bind(Maintenance service) {
+        stopTracking();
+        maintenance = service;
+        maintenanceTrack = service.track(this::setModes);
+    }
+
+    /** Removes the service, unless it has already been replaced. */
+    public synchronized void unbind(Maintenance service) {
+        if (service.equals(maintenance)) {
+            stopTracking();
+        }
+    }
+
+    void setModes(MaintenanceState now) {
+        modes = now;
+        changed.run();
+    }
+
+    private void stopTracking() {
+        AutoCloseable track = maintenanceTrack;
+        maintenance = null;
+        maintenanceTrack = null;
+        try {
+            if (track != null) {
+                track.close();
+            }
+        } catch (Exception e) {
+            LOG.debug("Cannot stop tracking the maintenance modes", e);
+        }
+    }
 
     public synchronized void bind(Sam newSam) {
         sam = newSam;
@@ -44,30 +108,76 @@ public final class OwnerRequirements {
         Sam current = sam;
         if (current != null && isPolling.compareAndSet(false, true)) {
             var unused = current.applications().whenComplete((statuses, failure) -> {
-                if (statuses != null) {
-                    applications = statuses;
-                }
                 isPolling.set(false);
+                if (statuses != null) {
+                    setApplications(statuses);
+                }
             });
         }
     }
 
-    Status of(FloatingSettings floating, Map<String, HealthFinding> findings) {
-        Status status = floating.application().isEmpty() ? Status.READY : application(floating.application());
+    void setApplications(List<ApplicationStatus> now) {
+        List<ApplicationStatus> before = applications;
+        applications = now;
+        if (before == null || !states(before).equals(states(now))) {
+            changed.run();
+        }
+    }
+
+    private static List<ApplicationStatus.State> states(List<ApplicationStatus> statuses) {
+        return statuses.stream().map(ApplicationStatus::state).toList();
+    }
+
+    Verdict of(FloatingSettings floating, int nodeId, Map<String, HealthFinding> findings) {
+        String name = floating.application();
+        Status status = name.isEmpty() ? Status.READY : application(name);
+        // The address stays with a singleton that keeps running on a node in standby.
+        if (modes.isStandby(nodeId) && !(status.level() == Level.READY && isSingleton(name))) {
+            return Verdict.abstaining(Abstention.MAINTENANCE);
+        }
         if (status.equals(SINGLETON_STANDBY)) {
-            return status; // checks of the application are expected to fail here
+            return Verdict.abstaining(Abstention.SINGLETON); // checks of the application are expected to fail here
         }
-        for (Probe probe : floating.probes()) {
-            HealthFinding finding = findings.get(probe.name());
-            if (finding != null && !finding.isAlive()) {
-                return Status.blocked("The check " + probe.check().name() + " fails on this node (" + finding.detail()
-                        + "). Repair the service that it checks.");
+        int priorityChange = 0;
+        boolean isPending = false;
+        List<String> warnings = new ArrayList<>();
+        for (TrackedCheck check : floating.checks()) {
+            HealthFinding finding = findings.get(check.probe().name());
+            if (finding == null) {
+                isPending |= !check.isRequired();
+                if (check.isRequired() && status.level() == Level.READY) {
+                    status = new Status(Level.PENDING, "The first checks are running.");
+                }
+                continue;
             }
-            if (finding == null && status.level() == Level.READY) {
-                status = new Status(Level.PENDING, "The first checks are running.");
+            String subject = "The check " + check.probe().check().name();
+            if (!finding.isRun()) {
+                warnings.add(subject + " could not be run on this node (" + finding.detail() + ").");
+            }
+            // A check that could not run is assumed to have the result that an owner needs, unless it failed before.
+            boolean passes = finding.isAlive() && (finding.isRun() || !check.isReversed());
+            priorityChange += check.priorityChange(passes);
+            if (passes != check.isReversed()) {
+                continue;
+            }
+            String outcome = passes ? " passes on this node" : " fails on this node (" + finding.detail() + ")";
+            if (!check.isRequired()) {
+                warnings.add(subject + outcome + ", which costs " + Math.abs(check.weight()) + " of its priority.");
+            } else if (status.level() != Level.BLOCKED) {
+                status = Status.blocked(subject
+                        + outcome
+                        + (check.isReversed()
+                                ? ", but an owner needs it to fail."
+                                : ". Repair the service that it checks."));
             }
         }
-        return status;
+        return new Verdict(status, Abstention.NONE, priorityChange, isPending, warnings);
+    }
+
+    private boolean isSingleton(String name) {
+        List<ApplicationStatus> known = applications;
+        return known != null
+                && known.stream().anyMatch(status -> status.name().equals(name) && status.singleton() != null);
     }
 
     private Status application(String name) {
@@ -83,6 +193,11 @@ public final class OwnerRequirements {
                 .findAny();
         if (state.isEmpty()) {
             return Status.blocked("This node has no application " + name + ". Add it to the section sam.");
+        }
+        boolean isLeaving = state.get() == ApplicationStatus.State.STOPPING
+                || modes.disabled().contains(name);
+        if (isLeaving && state.get() != ApplicationStatus.State.RUNNING && isSingleton(name)) {
+            return SINGLETON_STANDBY;
         }
         return switch (state.get()) {
             case RUNNING -> Status.READY;

@@ -7,6 +7,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Builds and parses the Ethernet frames of ARP (RFC 826 and 5227) and IPv6 neighbour discovery (RFC 4861). A MAC
@@ -146,6 +147,21 @@ final class NeighbourFrames {
         }
         byte[] group = solicitedNodeGroup(address);
         return icmp(multicastMac(group), mac, source.getAddress(), group, SOLICITATION, 0, address.getAddress());
+    }
+
+    /**
+     * Returns an ordinary request for a neighbour's MAC address. Some routers ignore a {@link #probe}.
+     *
+     * @param knownMac where to send the request, so that it disturbs no other host; empty to send it to all
+     */
+    static byte[] request(long mac, InetAddress address, InetAddress source, OptionalLong knownMac) {
+        byte[] target = address.getAddress();
+        if (address instanceof Inet4Address) {
+            return arp(knownMac.orElse(BROADCAST), mac, ARP_REQUEST, source.getAddress(), target);
+        }
+        return knownMac.isEmpty() || source.isAnyLocalAddress()
+                ? probe(mac, address, source)
+                : icmp(knownMac.getAsLong(), mac, source.getAddress(), target, SOLICITATION, 0, target);
     }
 
     /** Returns the multicast group to which requests for an IPv6 address are sent. */

@@ -1,14 +1,14 @@
 package carousel.service.maglev.internal.host;
 
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import carousel.service.maglev.internal.host.NeighbourFrames.Frame;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +37,12 @@ public final class NeighbourPort implements AutoCloseable {
     private static final int JOIN_GROUP = 20;
     private static final int LEAVE_GROUP = 21;
 
+    /** Receives, on the port's thread, each address that another host states to have. */
+    public interface Listener {
+        /** {@code isResponse} is false for a request, which does not show that the host receives this one's frames. */
+        void claimed(InetAddress address, long mac, boolean isResponse);
+    }
+
     private final int linkIndex;
     private final long mac;
     private final NativeSocket socket;
@@ -45,20 +51,15 @@ public final class NeighbourPort implements AutoCloseable {
     private final @Nullable NativeSocket groupSocket;
 
     private final Set<ByteBuffer> groups = new HashSet<>();
-    private final ObjLongConsumer<InetAddress> claims;
+    private final Listener listener;
     private volatile Set<InetAddress> answered = Set.of();
     private volatile boolean isClosed;
 
-    /**
-     * Opens the port and starts its thread.
-     *
-     * @param claims receives, on that thread, each address that another host states to have, with its MAC address
-     */
-    public NeighbourPort(int linkIndex, long mac, boolean isV6, ObjLongConsumer<InetAddress> claims)
-            throws IOException {
+    /** Opens the port and starts its thread. */
+    public NeighbourPort(int linkIndex, long mac, boolean isV6, Listener listener) throws IOException {
         this.linkIndex = linkIndex;
         this.mac = mac;
-        this.claims = claims;
+        this.listener = listener;
         socket = NativeSocket.open(NativeSocket.PACKET, NativeSocket.RAW, 0);
         try {
             bind(isV6);
@@ -67,7 +68,7 @@ public final class NeighbourPort implements AutoCloseable {
             socket.close();
             throw e;
         }
-        DaemonThreads.start(isV6 ? "maglev-ndp" : "maglev-arp", this::run);
+        ThreadPools.startWhenPossible(isV6 ? "maglev-ndp" : "maglev-arp", this::run);
     }
 
     private void bind(boolean isV6) throws IOException {
@@ -110,7 +111,7 @@ public final class NeighbourPort implements AutoCloseable {
     }
 
     private void handle(Frame frame) throws IOException {
-        claims.accept(frame.claimed(), frame.senderMac());
+        listener.claimed(frame.claimed(), frame.senderMac(), frame.wanted().isEmpty());
         InetAddress wanted = frame.wanted().orElse(null);
         if (wanted != null && answered.contains(wanted)) {
             socket.send(NeighbourFrames.response(mac, wanted, frame));
@@ -155,6 +156,11 @@ public final class NeighbourPort implements AutoCloseable {
     /** Requests a response from every host that has the address. {@code source} may be the unspecified address. */
     public void probe(InetAddress address, InetAddress source) throws IOException {
         socket.send(NeighbourFrames.probe(mac, address, source));
+    }
+
+    /** Requests a response from one neighbour. The request is broadcast unless its MAC address is known. */
+    public void request(InetAddress address, InetAddress source, OptionalLong knownMac) throws IOException {
+        socket.send(NeighbourFrames.request(mac, address, source, knownMac));
     }
 
     /** Stops responding. The thread exits within a second. */

@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.host;
 
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +43,7 @@ public final class NetlinkWatcher implements AutoCloseable {
             socket.close();
             throw e;
         }
-        DaemonThreads.start("maglev-netlink", this::run);
+        ThreadPools.startWhenPossible("maglev-netlink", this::run);
     }
 
     private void run() {

@@ -5,6 +5,7 @@ import carousel.service.maglev.internal.host.LibC;
 import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.host.Netlink.Kind;
 import carousel.service.maglev.internal.host.NetlinkMessage;
+import carousel.service.maglev.internal.packet.ip.NumericAddress;
 import carousel.service.maglev.internal.plane.HostNetwork.Address;
 import carousel.service.maglev.internal.plane.HostNetwork.Link;
 import java.io.IOException;
@@ -25,9 +26,25 @@ public final class FloatingNetwork implements AutoCloseable {
     public static final int LEASE_SECONDS = 3;
 
     /** Marks the leased addresses. */
-    private static final int LEASE_METRIC = 0x4d01_0000;
+    static final int LEASE_METRIC = 0x4d01_0000;
 
     private static final int MAX_MAC_ADDRESSES = 64;
+
+    /** The attribute IFA_ADDRESS. Without it, the kernel ignores the prefix when it selects an address to delete. */
+    private static final int ADDRESS_NETWORK = 1;
+
+    // struct ndmsg and its attributes
+    private static final int NEIGHBOUR_INDEX = 4;
+    private static final int NEIGHBOUR_STATE = 8;
+    private static final int NEIGHBOUR_ADDRESS = 1;
+
+    /** The states REACHABLE, STALE, DELAY and PROBE, which only a neighbour that has responded can have. */
+    private static final int RESPONDED_STATES = 0x02 | 0x04 | 0x08 | 0x10;
+
+    /** Reserved addresses, which normally only a default route covers. No packet is sent to them. */
+    private static final InetAddress REMOTE_V4 = NumericAddress.parse("192.0.0.8");
+
+    private static final InetAddress REMOTE_V6 = NumericAddress.parse("100::1");
 
     /**
      * The interface of a floating address.
@@ -37,14 +54,36 @@ public final class FloatingNetwork implements AutoCloseable {
     public record Place(int index, String name, long mac, Optional<InetAddress> ownAddress) {}
 
     /** An address that this node has put on the interface with the index {@code link}. */
-    public record Lease(InetAddress address, int prefixLength, int link) {}
+    public record Lease(InetAddress address, int prefixLength, int link) {
+        /**
+         * Returns the lease for a configured address. An IPv4 address gets no subnet, because it could otherwise become
+         * the primary address of the host's own, which the kernel would then delete together with it. A {@link
+         * SubnetRoutes} route replaces the subnet.
+         */
+        public static Lease of(InetAddress address, int prefixLength, Place place) {
+            return new Lease(
+                    address, address instanceof Inet4Address ? Routes.bits(address) : prefixLength, place.index());
+        }
+    }
 
     private final Netlink netlink;
     private final HostNetwork host;
 
+    /** The addresses that are not leases. */
+    private final List<Address> hostAddresses;
+
+    private final Set<Lease> leases;
+
     private FloatingNetwork(Netlink netlink, HostNetwork host) {
         this.netlink = netlink;
         this.host = host;
+        hostAddresses = host.addresses().stream()
+                .filter(own -> own.metric() != LEASE_METRIC)
+                .toList();
+        leases = host.addresses().stream()
+                .filter(own -> own.metric() == LEASE_METRIC)
+                .map(own -> new Lease(own.address(), own.prefixLength(), own.link()))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Reads the host's interfaces and addresses. */
@@ -60,13 +99,13 @@ public final class FloatingNetwork implements AutoCloseable {
     }
 
     /**
-     * Selects the interface for an address. An address with a prefix on a named interface defines its own subnet.
+     * Selects the interface for an address. On a named interface, the address may be outside all subnets.
      *
      * @param interfaces the first of these that exists is used; empty to select the interface by subnet
      * @param key the configuration key of {@code interfaces}, for error messages
      * @throws IOException with the cause and the remedy, if there is no working interface
      */
-    public Place place(InetAddress address, int prefixLength, List<String> interfaces, String key) throws IOException {
+    public Place place(InetAddress address, List<String> interfaces, String key) throws IOException {
         Link link = interfaces.isEmpty() ? linkBySubnet(address, key) : linkByName(interfaces, key);
         if (!link.isEthernet() || link.isPort()) {
             throw new IOException("The interface " + link.name() + " cannot answer ARP or NDP. Set " + key
@@ -79,10 +118,6 @@ public final class FloatingNetwork implements AutoCloseable {
                 .filter(subnet -> subnet.link() == link.index())
                 .map(Address::address)
                 .findFirst();
-        if (own.isEmpty() && prefixLength == Routes.bits(address)) {
-            throw new IOException("The address is outside the subnets of " + link.name() + ". Correct the address or "
-                    + key + ", or append /PREFIX to the address if that network has a second subnet.");
-        }
         return new Place(link.index(), link.name(), link.mac(), own);
     }
 
@@ -103,28 +138,71 @@ public final class FloatingNetwork implements AutoCloseable {
                 .filter(Link::isEthernet)
                 .min(Comparator.comparing(link -> !link.hasCarrier()))
                 .orElseThrow(() -> new IOException("The address is outside every subnet of this host. Choose an unused"
-                        + " address in one of them, or set " + key + " and append /PREFIX to the address."));
+                        + " address in one of them, or set " + key + " to the interface on which it arrives."));
     }
 
     private Stream<Address> subnets(InetAddress address) {
-        return host.addresses().stream()
-                .filter(own -> own.metric() != LEASE_METRIC && !own.address().equals(address) && own.isOnLink(address));
+        return hostAddresses.stream().filter(own -> !own.address().equals(address) && own.isOnLink(address));
     }
 
-    /** Returns the name of an interface that has the address, other than by a lease of this node. */
-    public Optional<String> otherHolder(InetAddress address) {
-        return host.find(address).stream()
-                .filter(own -> own.metric() != LEASE_METRIC)
+    /**
+     * Returns the name of an interface that has the address, other than by a lease of this node.
+     *
+     * @param isBalanced whether to ignore {@code lo}, which has the address if this host is a backend
+     */
+    public Optional<String> otherHolder(InetAddress address, boolean isBalanced) {
+        return hostAddresses.stream()
+                .filter(own -> own.address().equals(address) && !(isBalanced && own.link() == HostNetwork.LOOPBACK))
                 .map(own -> host.link(own.link()))
                 .filter(Objects::nonNull)
                 .map(Link::name)
                 .findFirst();
     }
 
+    /** Returns the host's addresses on an interface that have the IP version of {@code like}. */
+    private Stream<Address> addressesOn(int link, InetAddress like) {
+        return hostAddresses.stream()
+                .filter(own -> own.link() == link && Netlink.family(own.address()) == Netlink.family(like));
+    }
+
+    /** Returns the host's own address on an interface that suits a neighbour best. */
+    public Optional<InetAddress> sourceFor(InetAddress neighbour, int link) {
+        return addressesOn(link, neighbour)
+                .min(Comparator.comparing(own -> !own.isOnLink(neighbour)))
+                .map(Address::address);
+    }
+
+    /** Returns whether an address is in a subnet of an interface, which may be that of a floating address. */
+    public boolean isOnLink(InetAddress address, int link) {
+        return host.addresses().stream().anyMatch(own -> own.link() == link && own.isOnLink(address));
+    }
+
+    /** Returns the gateways of the default route on an interface that have the IP version of {@code like}. */
+    public List<InetAddress> gateways(int link, InetAddress like) throws IOException {
+        return new Routes(netlink)
+                .lookup(like instanceof Inet4Address ? REMOTE_V4 : REMOTE_V6).hops().stream()
+                        .filter(hop -> hop.link() == link)
+                        .map(Routes.Hop::gateway)
+                        .filter(Objects::nonNull)
+                        .filter(gateway -> Netlink.family(gateway) == Netlink.family(like))
+                        .toList();
+    }
+
+    /** Returns the hosts on an interface that have responded to the kernel, with the IP version of {@code like}. */
+    public List<InetAddress> neighbours(int link, InetAddress like) throws IOException {
+        return netlink.dump(new NetlinkMessage(Kind.NEIGHBOUR, Netlink.family(like))).stream()
+                .filter(entry -> entry.intAt(NEIGHBOUR_INDEX) == link
+                        && (entry.shortAt(NEIGHBOUR_STATE) & RESPONDED_STATES) != 0)
+                .map(entry -> NetlinkMessage.address(entry.attribute(NEIGHBOUR_ADDRESS)))
+                .filter(Objects::nonNull)
+                .filter(neighbour -> Netlink.family(neighbour) == Netlink.family(like))
+                .toList();
+    }
+
     /** Returns the MAC addresses of the interfaces that have a permanent address which is not link-local. */
     public Set<Long> macAddresses() {
-        return host.addresses().stream()
-                .filter(own -> !own.address().isLinkLocalAddress() && own.metric() != LEASE_METRIC)
+        return hostAddresses.stream()
+                .filter(own -> !own.address().isLinkLocalAddress())
                 .map(own -> host.link(own.link()))
                 .filter(Objects::nonNull)
                 .filter(Link::isEthernet)
@@ -135,11 +213,34 @@ public final class FloatingNetwork implements AutoCloseable {
     }
 
     /** Returns the leases in the snapshot, including those of an earlier process. */
-    public List<Lease> leases() {
-        return host.addresses().stream()
-                .filter(own -> own.metric() == LEASE_METRIC)
-                .map(own -> new Lease(own.address(), own.prefixLength(), own.link()))
-                .toList();
+    public Set<Lease> leases() {
+        return leases;
+    }
+
+    /**
+     * Returns whether an IPv4 lease is listed before all of the host's own addresses on its interface, as after a
+     * restart of the network. The kernel then uses it as the source of broadcasts and multicasts.
+     */
+    public boolean precedesHostAddresses(Lease lease) {
+        return lease.address() instanceof Inet4Address
+                && addressesOn(lease.link(), lease.address())
+                        .anyMatch(own -> !own.address().isLinkLocalAddress())
+                && host.addresses().stream()
+                        .filter(own -> own.link() == lease.link() && own.address() instanceof Inet4Address)
+                        .takeWhile(own -> own.metric() == LEASE_METRIC)
+                        .anyMatch(own -> own.address().equals(lease.address()));
+    }
+
+    /** Returns whether a lease needs a route to the subnet with this prefix length, because the host has none. */
+    public boolean needsRoute(Lease lease, int prefixLength) {
+        return prefixLength < lease.prefixLength()
+                && addressesOn(lease.link(), lease.address())
+                        .noneMatch(own -> own.prefixLength() <= prefixLength && own.isOnLink(lease.address()));
+    }
+
+    /** Makes {@code routes} lead to exactly the subnets of these leases, whose prefix lengths are the values. */
+    public void setSubnetRoutes(SubnetRoutes routes, Map<Lease, Integer> prefixLengths) throws IOException {
+        routes.set(netlink, prefixLengths);
     }
 
     /** Adds an address, or restarts its lifetime. */
@@ -168,7 +269,8 @@ public final class FloatingNetwork implements AutoCloseable {
         return new NetlinkMessage(Kind.ADDRESS, Netlink.family(lease.address()))
                 .setByte(HostNetwork.ADDRESS_PREFIX, lease.prefixLength())
                 .setInt(HostNetwork.ADDRESS_INDEX, lease.link())
-                .with(HostNetwork.ADDRESS_LOCAL, address);
+                .with(HostNetwork.ADDRESS_LOCAL, address)
+                .with(ADDRESS_NETWORK, address);
     }
 
     /**

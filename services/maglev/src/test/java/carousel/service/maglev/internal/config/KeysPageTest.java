@@ -43,13 +43,14 @@ class KeysPageTest {
             hash_key=0123456789abcdef0123456789abcdef tracer=10.0.0.8 persistent=yes interfaces=eth0 state=draining
             affinity_prefix=24 snat=yes via=backend vip=web host=example.com status=200 verify=yes send=a expect=a
             send_hex=00 expect_hex=00 query=example.com query_type=a interface=eth0 preempt=yes check_addr=::1
-            application=nginx
+            application=nginx more=192.0.2.3 lan=eth1 verify_link=no preempt_nodes=1 reverse=web
             """);
 
     /** The setting without which a key has no effect. */
     private static final Map<String, String> REQUIRED = pairs("""
             vip.web.affinity_prefix=vip.web.affinity_s=1 pool.web.port=pool.web.encap=nat pool.web.snat=pool.web.encap=nat
             check.web.host=check.web.type=http check.web.status=check.web.type=http check.web.verify=check.web.type=https
+            floating.web.interface.lan=floating.web.addr.lan=192.0.2.3
             check.web.query=check.web.type=dns check.web.query_type=check.web.type=dns
             """);
 
@@ -70,7 +71,9 @@ class KeysPageTest {
     private static String key(String documented) {
         return documented
                 .replace("backend.NAME", "backend.10.0.0.1")
-                .replaceAll("NAME|POOL", "web")
+                .replace("addr.PART", "addr.more")
+                .replace("interface.PART", "interface.lan")
+                .replaceAll("NAME|POOL|CHECK", "web")
                 .replace("ID", "1");
     }
 

@@ -1,12 +1,14 @@
 package carousel.service.maglev.internal.floating;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
 import carousel.service.maglev.internal.floating.TestElectors.Node;
-import carousel.service.maglev.internal.packet.Packets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -23,9 +25,12 @@ class OwnerElectionTest {
     private static final int NO_PREEMPTION = -1;
 
     private static FloatingSettings floating(String name, Map<Integer, Integer> priorities, int preemptMillis) {
-        var address = new FloatingSettings.Address(Packets.address("192.0.2.10"), 32, true);
-        return new FloatingSettings(
-                name, List.of(address), List.of(), priorities, preemptMillis >= 0, preemptMillis, List.of(), "");
+        List<String> keys = new ArrayList<>(List.of("addr: 192.0.2." + (int) name.charAt(0)));
+        priorities.forEach((id, priority) -> keys.add("priority." + id + ": " + priority));
+        if (preemptMillis >= 0) {
+            keys.addAll(List.of("preempt: yes", "preempt_delay_ms: " + preemptMillis));
+        }
+        return TestElectors.parse(name, keys.toArray(String[]::new));
     }
 
     /** Starts three nodes, whose first checks finish one after another. */
@@ -73,6 +78,64 @@ class OwnerElectionTest {
         assertEquals(List.of(1), network.owners("a"));
         network.pass(2000);
         assertEquals(List.of(3), network.owners("a"));
+    }
+
+    private static void weigh(TestElectors network, int id, int change) {
+        network.node(id).setFitness("a", new Fitness(1, 1, false, change, Abstention.NONE));
+    }
+
+    @Test
+    void weightsMoveAddressAfterDelayAndNeverLeaveItWithoutOwner() {
+        TestElectors network = three(
+                2,
+                TestElectors.parse(
+                        "a",
+                        "addr: 192.0.2.1",
+                        "priority.2: 110",
+                        "check: one",
+                        "weight.one: -200",
+                        "preempt: yes",
+                        "preempt_delay_ms: 5000"));
+        network.pass(60_000);
+        weigh(network, 2, -200);
+        network.pass(4000);
+        assertEquals(List.of(2), network.owners("a"));
+        network.pass(2000);
+        assertEquals(List.of(1), network.owners("a"));
+        List.of(1, 3).forEach(id -> weigh(network, id, -200));
+        network.pass(60_000);
+        assertEquals(List.of(1), network.owners("a"));
+        assertEquals(1, network.node(1).elector.statuses().get(0).priority());
+    }
+
+    @Test
+    void onlyListedNodesPreempt() {
+        TestElectors network = three(
+                2,
+                TestElectors.parse("a", "addr: 192.0.2.1", "priority.2: 150", "priority.3: 200", "preempt_nodes: 2"));
+        List.of(2, 3).forEach(id -> network.node(id).setFitness("a", UNFIT));
+        network.settle();
+        network.node(3).setFit();
+        network.pass(10_000);
+        assertEquals(List.of(1), network.owners("a"));
+        network.node(2).setFit();
+        network.settle();
+        assertEquals(List.of(2), network.owners("a"));
+    }
+
+    @Test
+    void agreesWithRelease030AndRecognisesIt() {
+        TestElectors network = three(2, floating("a", Map.of(4, 200), 0));
+        assertFalse(network.node(1).elector.hasRelease030());
+        Node old = network.start(4);
+        old.isRelease030 = true;
+        old.setFit();
+        network.pass(1000);
+        assertEquals(List.of(4), network.owners("a"));
+        assertTrue(network.node(1).elector.hasRelease030());
+        network.kill(4);
+        network.settle();
+        assertFalse(network.node(1).elector.hasRelease030());
     }
 
     @Test

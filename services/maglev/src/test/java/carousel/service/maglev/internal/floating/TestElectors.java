@@ -9,9 +9,12 @@ import carousel.api.cpg.JoinRequest;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.doubles.SimulatedGroup;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy;
+import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
+import carousel.service.maglev.internal.agreement.LinkReport;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
+import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The electors of up to five nodes in a simulated group. */
@@ -43,6 +47,10 @@ final class TestElectors {
         int memberCount;
         int sentCount;
         boolean isQuorate;
+        LinkReport links = LinkReport.NONE;
+
+        /** Release 0.3.0 neither sends nor reads reports. */
+        boolean isRelease030;
 
         Node(int id) {
             this.id = id;
@@ -51,15 +59,20 @@ final class TestElectors {
             elector.configure(settings);
         }
 
-        private void send(OwnerCandidacy candidacy) {
+        private void send(ElectionMessage message) {
+            if (isRelease030 && message instanceof LinkReport) {
+                return;
+            }
             sentCount++;
-            var unused = session.multicast(BalancerMessages.encode(candidacy));
+            var unused = session.multicast(BalancerMessages.encode(message));
         }
 
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {
-            elector.delivered(
-                    sender, (OwnerCandidacy) BalancerMessages.decode(message).orElseThrow());
+            var decoded = (ElectionMessage) BalancerMessages.decode(message).orElseThrow();
+            if (!(isRelease030 && decoded instanceof LinkReport)) {
+                elector.delivered(sender, decoded);
+            }
         }
 
         /** As in a real ring, a node learns of the new members before it learns whether they have quorum. */
@@ -84,9 +97,9 @@ final class TestElectors {
             report();
         }
 
-        private void report() {
+        void report() {
             Presence presence = new Presence(Set.of((long) id), Map.of());
-            elector.abilityChanged(new Ability(Map.copyOf(fitness), presence));
+            elector.abilityChanged(new Ability(Map.copyOf(fitness), presence, links, Map.of()));
         }
 
         void setFit() {
@@ -99,6 +112,20 @@ final class TestElectors {
         group = new SimulatedGroup(seed, 5);
         this.quorum = quorum;
         this.settings = settings;
+    }
+
+    /** Parses a section from lines such as {@code preempt: yes}. The checks one and two exist. */
+    static FloatingSettings parse(String name, String... lines) {
+        SortedMap<String, String> keys = new TreeMap<>(Map.of("check.one.port", "1", "check.two.port", "2"));
+        for (String line : lines) {
+            String[] parts = line.split(": ", 2);
+            keys.put("floating." + name + "." + parts[0], parts[1]);
+        }
+        try {
+            return ConfigurationParser.parse(keys).floating().get(0);
+        } catch (InvalidConfigurationException e) {
+            throw new IllegalArgumentException(e.reason(), e);
+        }
     }
 
     Node node(int id) {

@@ -7,6 +7,7 @@ import carousel.service.maglev.internal.host.NeighbourFrames.Frame;
 import carousel.service.maglev.internal.packet.Packets;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,8 @@ class NeighbourFramesTest {
         Frame claim = new Frame(OWNER, address, Optional.empty());
         assertEquals(claim, parse(NeighbourFrames.response(OWNER, address, probe)));
         assertEquals(claim, parse(NeighbourFrames.announcement(OWNER, address)));
+        assertEquals(probe, parse(NeighbourFrames.request(PEER, address, source, OptionalLong.empty())));
+        assertEquals(probe, parse(NeighbourFrames.request(PEER, address, source, OptionalLong.of(OWNER))));
     }
 
     @Test

@@ -1,0 +1,168 @@
+package carousel.service.maglev.internal.floating;
+
+import carousel.api.cpg.GroupMember;
+import carousel.service.maglev.internal.agreement.LinkReport;
+import carousel.service.maglev.internal.agreement.LinkReport.Link;
+import carousel.service.maglev.internal.agreement.LinkReport.Reach;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
+import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.floating.FloatingHost.LinkState;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Decides for which addresses this node yields, because clients are more likely to reach another node.
+ *
+ * <p>Invariant: a node yields only to an eligible member that ranks strictly higher, first by {@link Reach} and then by
+ * its firewall. The best eligible member therefore never yields, and this evidence cannot leave an address without an
+ * owner. Use only on the event loop.
+ */
+final class Reachability {
+    /** How long another node must rank higher. The nodes notice a fault of the whole network at different times. */
+    private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The time in which a node finds out whether it is cut off. */
+    private static final long VERDICT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final int nodeId;
+
+    // The other members' latest messages. They outlast a membership change, which says nothing about the links.
+    private final Map<GroupMember, LinkReport> reports = new TreeMap<>();
+    private final Map<GroupMember, OwnerCandidacy> candidacies = new TreeMap<>();
+
+    private Map<InetAddress, Long> outrankedSinceNanos = Map.of();
+    private Map<InetAddress, Integer> cutOff = Map.of();
+    private Map<InetAddress, Integer> yielded = Map.of();
+
+    /** By name, since when the owner has not responded to this node. */
+    private final Map<String, Long> unprovenSinceNanos = new HashMap<>();
+
+    Reachability(int nodeId) {
+        this.nodeId = nodeId;
+    }
+
+    void membershipChanged(List<GroupMember> members) {
+        reports.keySet().retainAll(members);
+        candidacies.keySet().retainAll(members);
+    }
+
+    void delivered(GroupMember sender, LinkReport report) {
+        if (sender.nodeId() != nodeId) {
+            reports.put(sender, report);
+        }
+    }
+
+    void delivered(GroupMember sender, OwnerCandidacy candidacy) {
+        if (sender.nodeId() != nodeId) {
+            candidacies.put(sender, candidacy);
+        }
+    }
+
+    /** Returns whether a member bids without a report. Later releases send their report first. */
+    boolean hasRelease030() {
+        return !reports.keySet().containsAll(candidacies.keySet());
+    }
+
+    /** Compares this node's report with the others. */
+    void update(List<FloatingSettings> settings, LinkReport own, long nowNanos) {
+        Map<InetAddress, Long> since = new HashMap<>();
+        Map<InetAddress, Integer> newCutOff = new HashMap<>();
+        Map<InetAddress, Integer> newYielded = new HashMap<>();
+        for (FloatingSettings floating : settings) {
+            for (FloatingSettings.Address each : floating.addresses()) {
+                InetAddress address = each.address();
+                candidacies.forEach((member, candidacy) -> {
+                    Bid bid = candidacy.bids().get(floating.name());
+                    if (bid == null || !bid.isEligible()) {
+                        return;
+                    }
+                    LinkReport other = reports.getOrDefault(member, LinkReport.NONE);
+                    boolean isCutOff = isCutOff(address, own, member.nodeId(), other);
+                    if (isCutOff || hasWorseFirewall(address, own, other)) {
+                        long sinceNanos = outrankedSinceNanos.getOrDefault(address, nowNanos);
+                        since.put(address, sinceNanos);
+                        if (nowNanos - sinceNanos >= HOLD_NANOS) {
+                            newYielded.putIfAbsent(address, member.nodeId());
+                            if (isCutOff) {
+                                newCutOff.putIfAbsent(address, member.nodeId());
+                            }
+                        }
+                    }
+                });
+            }
+        }
+        outrankedSinceNanos = since;
+        cutOff = newCutOff;
+        yielded = newYielded;
+        unprovenSinceNanos
+                .keySet()
+                .retainAll(settings.stream().map(FloatingSettings::name).collect(Collectors.toSet()));
+    }
+
+    private boolean isCutOff(InetAddress address, LinkReport own, int otherNodeId, LinkReport other) {
+        Link here = own.linkOf(address).orElse(null);
+        Link there = other.linkOf(address).orElse(null);
+        return here != null
+                && there != null
+                && (here.silentNodeIds().contains(otherNodeId)
+                        || there.silentNodeIds().contains(nodeId))
+                && there.reach().compareTo(here.reach()) > 0;
+    }
+
+    private static boolean hasWorseFirewall(InetAddress address, LinkReport own, LinkReport other) {
+        return own.lastResort().contains(address)
+                && !other.lastResort().contains(address)
+                && reach(other, address).compareTo(reach(own, address)) >= 0;
+    }
+
+    private static Reach reach(LinkReport report, InetAddress address) {
+        return report.linkOf(address).map(Link::reach).orElse(Reach.NO_HOST);
+    }
+
+    /** Returns the time until {@link #update} may decide differently without a new message, if it may. */
+    Optional<Long> nanosUntilVerdict(long nowNanos) {
+        return outrankedSinceNanos.values().stream()
+                .map(sinceNanos -> sinceNanos + HOLD_NANOS - nowNanos)
+                .filter(nanos -> nanos > 0)
+                .min(Long::compare);
+    }
+
+    /** Returns for how many addresses of a set this node yields. */
+    int countYielded(FloatingSettings floating) {
+        return (int) floating.addresses().stream()
+                .filter(address -> yielded.containsKey(address.address()))
+                .count();
+    }
+
+    /**
+     * Returns whether this node may take addresses from a working owner. It may if it reaches the owner, or has had the
+     * time to find out that it is not cut off. Otherwise a node that restarts while cut off would interrupt the service.
+     */
+    boolean mayPreempt(FloatingSettings floating, Optional<GroupMember> owner, LinkReport own, long nowNanos) {
+        LinkReport ofOwner = owner.map(reports::get).orElse(LinkReport.NONE);
+        boolean isUnproven = floating.addresses().stream()
+                .map(FloatingSettings.Address::address)
+                .filter(address -> ofOwner.linkOf(address).isPresent())
+                .flatMap(address -> own.linkOf(address).stream())
+                .anyMatch(link ->
+                        !link.respondingNodeIds().contains(owner.orElseThrow().nodeId()));
+        if (!isUnproven) {
+            unprovenSinceNanos.remove(floating.name());
+            return true;
+        }
+        return nowNanos - unprovenSinceNanos.computeIfAbsent(floating.name(), name -> nowNanos) >= VERDICT_NANOS;
+    }
+
+    LinkState state() {
+        Map<Integer, LinkReport> byNodeId = new HashMap<>();
+        reports.forEach((member, report) -> byNodeId.put(member.nodeId(), report));
+        return new LinkState(byNodeId, cutOff);
+    }
+}

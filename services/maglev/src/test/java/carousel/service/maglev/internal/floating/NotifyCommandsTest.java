@@ -1,0 +1,113 @@
+package carousel.service.maglev.internal.floating;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.service.maglev.internal.floating.NotifyCommands.Standing;
+import carousel.service.maglev.internal.floating.NotifyCommands.State;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NotifyCommandsTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    Path directory;
+
+    private NotifyCommands commands = new NotifyCommands(TIMEOUT, () -> {});
+
+    /** Returns a command that appends its arguments to a file, separated by commas. */
+    private String recorder() {
+        return "sh -c 'IFS=,; echo \"$*\" >> \"$0\"' '" + directory.resolve("calls") + "'";
+    }
+
+    private List<String> calls() throws IOException, InterruptedException {
+        assertTrue(commands.awaitIdle(TIMEOUT));
+        return Files.readAllLines(directory.resolve("calls"));
+    }
+
+    private void enter(State state, int priority) {
+        commands.update(Map.of("web", new Standing(state, priority)));
+    }
+
+    private String problems() throws InterruptedException {
+        assertTrue(commands.awaitIdle(TIMEOUT));
+        return commands.problems(Set.of("web")).toString();
+    }
+
+    @Test
+    void runsCommandsInOrderWithKeepalivedsArgumentsAlsoForRemovedSection() throws Exception {
+        commands.configure(Map.of(
+                "maglev.command.web.notify", recorder() + " \"$HOME; x\"",
+                "maglev.command.web.notify_master", recorder() + " up",
+                "maglev.command.web", "a health check"));
+        enter(State.BACKUP, 100);
+        enter(State.BACKUP, 110);
+        enter(State.MASTER, 110);
+        assertEquals("[]", problems());
+        commands.configure(Map.of());
+        enter(State.MASTER, 110);
+        commands.update(Map.of());
+        assertEquals(
+                List.of(
+                        "$HOME; x,INSTANCE,web,BACKUP,100",
+                        "up",
+                        "$HOME; x,INSTANCE,web,MASTER,110",
+                        "$HOME; x,INSTANCE,web,STOP,110"),
+                calls());
+    }
+
+    @Test
+    void blockedCommandKeepsBoundedQueueThatEndsWithPresentState() throws Exception {
+        Path release = directory.resolve("release");
+        commands.configure(Map.of(
+                "maglev.command.web.notify",
+                recorder(),
+                "maglev.command.web.notify_as",
+                "GROUP VG.1",
+                "maglev.command.web.notify_fault",
+                "sh -c 'until test -e \"$0\"; do sleep 0.01; done' '" + release + "'"));
+        for (int priority = 1; priority <= 50; priority++) {
+            enter(priority % 2 == 0 ? State.MASTER : State.FAULT, priority);
+        }
+        Files.createFile(release);
+        List<String> calls = calls();
+        assertTrue(calls.size() <= 17, calls::toString);
+        assertEquals("GROUP,VG.1,MASTER,50", calls.get(calls.size() - 1));
+    }
+
+    @Test
+    void reportsFailureUntilNextStateWithoutQuotingArguments() throws Exception {
+        commands.configure(Map.of("maglev.command.web.notify_master", "false S3CRET"));
+        enter(State.MASTER, 100);
+        assertTrue(problems().contains("notify_master for the state MASTER exited with status 1"), problems());
+        assertFalse(problems().contains("S3CRET"));
+        enter(State.BACKUP, 100);
+        assertEquals("[]", problems());
+    }
+
+    @Test
+    void killsCommandThatHangs() throws Exception {
+        commands = new NotifyCommands(Duration.ofMillis(50), () -> {});
+        commands.configure(Map.of("maglev.command.web.notify_master", "sleep 600"));
+        enter(State.MASTER, 100);
+        assertTrue(problems().contains("was killed"), problems());
+    }
+
+    @Test
+    void reportsMistypedKeysAndOpenQuotes() throws Exception {
+        commands.configure(Map.of(
+                "maglev.command.wbe.notify", "true",
+                "maglev.command.web.notify_mastr", "true",
+                "maglev.command.web.notify", "echo 'a"));
+        assertEquals(3, commands.problems(Set.of("web")).size(), problems());
+    }
+}

@@ -1,0 +1,87 @@
+package carousel.service.maglev.internal.floating;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.maintenance.MaintenanceState;
+import carousel.api.sam.ApplicationStatus;
+import carousel.api.sam.ApplicationStatus.State;
+import carousel.api.sam.SingletonStatus;
+import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
+import carousel.service.maglev.internal.floating.OwnerRequirements.Verdict;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
+import carousel.service.maglev.internal.reconcile.HealthFinding;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OwnerRequirementsTest {
+    private static final SingletonStatus SINGLETON = new SingletonStatus(1, 1, "");
+
+    private final OwnerRequirements requirements = new OwnerRequirements();
+
+    @ParameterizedTest
+    @CsvSource({
+        "  0, '', passes,  READY,     0, 0",
+        "  0, '', fails,   BLOCKED,   0, 0",
+        "  0, '', not run, READY,     0, 1",
+        "  0, one, passes, BLOCKED,   0, 0",
+        "  0, one, fails,  READY,     0, 0",
+        "  0, one, not run, READY,    0, 1",
+        " +5, '', passes,  READY,     5, 0",
+        "  5, '', fails,   READY,     0, 1",
+        " -5, '', passes,  READY,     0, 0",
+        " -5, '', fails,   READY,    -5, 1",
+        " -5, '', not run, READY,     0, 1",
+        "  5, one, passes, READY,    -5, 1",
+        "  5, one, fails,  READY,     0, 0",
+        " -5, one, passes, READY,     0, 1",
+        " -5, one, fails,  READY,     5, 0"
+    })
+    void weighsChecksLikeKeepalived(
+            String weight, String reverse, String result, Level level, int change, int warnings) {
+        FloatingSettings floating = TestElectors.parse(
+                "a", "addr: 192.0.2.1", "check: one", "weight.one: " + weight, "reverse: " + reverse);
+        HealthFinding finding = new HealthFinding(!result.equals("fails"), "", !result.equals("not run"));
+        Verdict verdict =
+                requirements.of(floating, 1, Map.of(floating.probes().get(0).name(), finding));
+        assertEquals(level, verdict.status().level());
+        assertEquals(change, verdict.priorityChange());
+        assertEquals(warnings, verdict.warnings().size());
+    }
+
+    @Test
+    void newWeightedCheckDoesNotDisqualifyOwner() {
+        FloatingSettings floating = TestElectors.parse("a", "addr: 192.0.2.1", "check: one", "weight.one: 5");
+        Verdict verdict = requirements.of(floating, 1, Map.of());
+        assertEquals(Level.READY, verdict.status().level());
+        assertTrue(verdict.isPending());
+    }
+
+    private Abstention withSingleton(State state, int nodeId) {
+        requirements.setApplications(List.of(new ApplicationStatus("db", state, 1, 0, 0, 0, "", "", SINGLETON)));
+        return requirements
+                .of(TestElectors.parse("a", "addr: 192.0.2.1", "application: db"), nodeId, Map.of())
+                .abstention();
+    }
+
+    @Test
+    void nodeInStandbyKeepsOnlyAddressOfRunningSingletonAndReactsImmediately() {
+        AtomicInteger wakeups = new AtomicInteger();
+        requirements.onChange(wakeups::incrementAndGet);
+        requirements.setModes(new MaintenanceState(Set.of(1), Set.of(), Set.of(), Map.of()));
+        assertEquals(1, wakeups.get());
+        FloatingSettings plain = TestElectors.parse("a", "addr: 192.0.2.1");
+        assertEquals(Abstention.MAINTENANCE, requirements.of(plain, 1, Map.of()).abstention());
+        assertEquals(Abstention.NONE, requirements.of(plain, 2, Map.of()).abstention());
+        assertEquals(Abstention.NONE, withSingleton(State.RUNNING, 1));
+        assertEquals(Abstention.MAINTENANCE, withSingleton(State.STOPPING, 1));
+        assertEquals(Abstention.SINGLETON, withSingleton(State.STOPPING, 2));
+        assertEquals(3, wakeups.get(), "an unchanged state must not start a pass, which polls again");
+    }
+}
