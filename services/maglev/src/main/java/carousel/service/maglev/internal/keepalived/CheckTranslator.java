@@ -3,6 +3,7 @@ package carousel.service.maglev.internal.keepalived;
 import static carousel.service.maglev.internal.keepalived.Translation.MAX_INTERVAL_MILLIS;
 import static carousel.service.maglev.internal.keepalived.Translation.MAX_PORT;
 
+import carousel.text.process.CommandArguments;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,40 +16,48 @@ final class CheckTranslator {
     private static final int MAX_TIMEOUT_MILLIS = 60_000;
     private static final int MAX_REPEATS = 1000;
 
+    private static final String ANY_BODY =
+            "Any body passes the check. Set expect to plain text that the body must contain.";
+
     private static final String[] CHECKERS = {
         "tcp_check", "http_get", "ssl_get", "udp_check", "dns_check", "ping_check", "smtp_check", "misc_check"
     };
     private static final Pattern REGEX_OPERATOR = Pattern.compile("[\\\\^$.|?*+()\\[\\]{}]");
-    private static final Pattern QUOTING = Pattern.compile("[\"'\\\\]");
+    private static final Pattern ONE_WORD = Pattern.compile("\\S+");
     private static final Pattern HEX = Pattern.compile("([0-9a-fA-F]{2})+");
 
     /**
      * A health check.
      *
-     * @param command the program and its arguments, or an empty string for other types
+     * @param command the program and its arguments, or an empty list for other types
      */
-    record Check(GeneratedSection keys, String command) {
+    record Check(GeneratedSection keys, List<String> command) {
         boolean isSameAs(Check other) {
             return keys.keys("").equals(other.keys.keys("")) && command.equals(other.command);
         }
     }
 
     private final Translation result;
+    private final Commands commands;
 
-    CheckTranslator(Translation result) {
+    CheckTranslator(Translation result, Commands commands) {
+        this.commands = commands;
         this.result = result;
     }
 
     /** Adds a check to the configuration and returns its name. */
     String add(String wantedName, Check check) {
         String name = result.maglev().section("check").add(wantedName, check.keys());
-        if (!check.command().isEmpty()) {
-            result.maglev().section("command").set(name, check.command());
+        GeneratedSection programs = result.maglev().section("command");
+        if (!check.command().stream().allMatch(ONE_WORD.asMatchPredicate())) {
+            programs.section(name).set("quoted", CommandArguments.join(check.command()));
+        } else if (!check.command().isEmpty()) {
+            programs.set(name, String.join(" ", check.command()));
         }
         return name;
     }
 
-    Optional<Check> ofScript(Statement script) {
+    Optional<Check> ofScript(Statement script, String consequence) {
         int intervalMillis = interval(script, "interval").orElse(1000);
         GeneratedSection keys = new GeneratedSection()
                 .set("type", "command")
@@ -56,28 +65,25 @@ final class CheckTranslator {
                 .set("timeout_ms", timeout(script, "timeout").orElse(Math.min(intervalMillis, MAX_TIMEOUT_MILLIS)))
                 .set("rise", result.takeInteger(script, 1, MAX_REPEATS, "rise").orElse(1))
                 .set("fall", result.takeInteger(script, 1, MAX_REPEATS, "fall").orElse(1));
-        script.take("weight").ifPresent(this::noteWeight);
-        return command(script, "script").map(command -> new Check(keys, command));
-    }
-
-    void noteWeight(Statement statement) {
-        if (!statement.word(statement.words().size() - 1).equals("0")) {
-            result.note(statement, "A failed check makes the node give up the address. It does not change a priority.");
-        }
+        return commands.ofBlock(script, "script", consequence).map(command -> new Check(keys, command));
     }
 
     /** The check settings of a virtual server, which its real servers and their checkers can override. */
-    record Defaults(int intervalMillis, int timeoutMillis, Optional<Integer> retries, Optional<Statement> host) {
-        static final Defaults OF_KEEPALIVED = new Defaults(60_000, 5000, Optional.empty(), Optional.empty());
+    record Defaults(
+            int intervalMillis,
+            int timeoutMillis,
+            int retryMillis,
+            Optional<Integer> retries,
+            Optional<Statement> host) {
+        static final Defaults OF_KEEPALIVED = new Defaults(60_000, 5000, 1000, Optional.empty(), Optional.empty());
     }
 
     Defaults override(Defaults outer, Statement block) {
-        block.take("delay_before_retry")
-                .ifPresent(delay -> result.note(
-                        delay, "Not translated. Carousel retries after interval_ms, so consider a shorter interval."));
         return new Defaults(
                 interval(block, "delay_loop").orElse(outer.intervalMillis()),
                 timeout(block, "connect_timeout").orElse(outer.timeoutMillis()),
+                result.takeMillis(block, "delay_before_retry", 0, MAX_INTERVAL_MILLIS)
+                        .orElse(outer.retryMillis()),
                 result.takeInteger(block, 0, MAX_REPEATS - 1, "retry", "nb_get_retry")
                         .or(outer::retries),
                 block.take("virtualhost").or(outer::host));
@@ -86,14 +92,15 @@ final class CheckTranslator {
     /** Translates the first checker of a real server. */
     Optional<Check> ofRealServer(Statement server, int port, Defaults ofVirtualServer) {
         Defaults ofServer = override(ofVirtualServer, server);
-        Optional<Statement> first = firstOnly(server.takeAll(CHECKERS), "A pool has only one check.");
+        Optional<Statement> first =
+                firstOnly(server.takeAll(CHECKERS), "A pool has only one check, so this one does not run.");
         if (first.isEmpty()) {
             return Optional.empty();
         }
         Statement checker = first.get();
         Defaults settings = override(ofServer, checker);
         GeneratedSection keys = new GeneratedSection();
-        String command = "";
+        List<String> command = List.of();
         int defaultRetries = 1;
         switch (checker.keyword()) {
             case "http_get" -> http(checker, keys.set("type", "http"), settings);
@@ -104,10 +111,14 @@ final class CheckTranslator {
                 defaultRetries = 3;
             }
             case "ping_check" -> keys.set("type", "icmp");
-            case "smtp_check" -> keys.set("type", "tcp").set("expect", "220");
+            case "smtp_check" -> {
+                keys.set("type", "tcp").set("expect", "220");
+                result.note(checker, "Only the greeting is checked, so a server that rejects HELO stays up.");
+            }
             case "misc_check" -> {
                 keys.set("type", "command");
-                command = command(checker, "misc_path").orElse("");
+                command = commands.ofBlock(checker, "misc_path", "The backend is not checked.")
+                        .orElse(List.of());
                 if (command.isEmpty()) {
                     checker.skipBlock();
                     return Optional.empty();
@@ -121,23 +132,33 @@ final class CheckTranslator {
         if (checkedPort != 0 && !checker.keyword().equals("ping_check")) {
             keys.set("port", checkedPort);
         }
+        int retries = settings.retries().orElse(defaultRetries);
+        if (retries > 0 && settings.retryMillis() != settings.intervalMillis()) {
+            result.remark(
+                    checker,
+                    "Retries wait for interval_ms. The backend is down " + (long) retries * settings.intervalMillis()
+                            + " ms after the first failure, instead of " + (long) retries * settings.retryMillis()
+                            + " ms.");
+        }
         keys.set("interval_ms", settings.intervalMillis())
                 .set("timeout_ms", timeout(checker, "misc_timeout").orElse(settings.timeoutMillis()))
                 .set("rise", 1)
-                .set("fall", settings.retries().orElse(defaultRetries) + 1);
+                .set("fall", retries + 1)
+                .set("via", "backend");
         return Optional.of(new Check(keys, command));
     }
 
     private Optional<Statement> firstOnly(List<Statement> statements, String reason) {
         statements.stream().skip(1).forEach(further -> {
-            result.note(further, "Not translated. " + reason);
+            result.note(further, reason);
             further.skipBlock();
         });
         return statements.stream().findFirst();
     }
 
     private void http(Statement checker, GeneratedSection keys, Defaults settings) {
-        Optional<Statement> url = firstOnly(checker.takeAll("url"), "A check requests only one path.");
+        Optional<Statement> url = firstOnly(
+                checker.takeAll("url"), "A check requests only one path, so a failure of this one goes unnoticed.");
         url.flatMap(block -> block.take("path")).ifPresent(path -> result.setText(keys, "path", path, path.word(1)));
         url.flatMap(block -> block.take("virtualhost"))
                 .or(settings::host)
@@ -145,8 +166,7 @@ final class CheckTranslator {
         keys.set("status", "200-299");
         url.flatMap(block -> block.take("status_code"))
                 .ifPresent(status -> result.setText(keys, "status", status, arguments(status, " ")));
-        url.flatMap(block -> block.take("digest"))
-                .ifPresent(digest -> result.note(digest, "Not translated. Set expect to text that the body contains."));
+        url.flatMap(block -> block.take("digest")).ifPresent(digest -> result.note(digest, ANY_BODY));
         url.ifPresent(block -> expectedBody(block, keys));
     }
 
@@ -156,7 +176,7 @@ final class CheckTranslator {
             if (isPlain && !REGEX_OPERATOR.matcher(regex.word(1)).find()) {
                 result.setText(keys, "expect", regex, regex.word(1));
             } else {
-                result.note(regex, "Not translated. Set expect to plain text that the body contains.");
+                result.note(regex, ANY_BODY);
             }
         });
     }
@@ -164,7 +184,7 @@ final class CheckTranslator {
     private void udp(Statement checker, GeneratedSection keys) {
         Optional<Statement> reply = checker.take("require_reply");
         if (reply.isEmpty()) {
-            result.note(checker, "Carousel's check passes only if the backend responds.");
+            result.note(checker, "The check passes only if the backend responds, so a silent service is taken down.");
         }
         checker.take("payload").ifPresent(payload -> setHex(keys, "send_hex", payload));
         reply.filter(setting -> !setting.word(1).isEmpty()).ifPresent(setting -> setHex(keys, "expect_hex", setting));
@@ -175,7 +195,9 @@ final class CheckTranslator {
         if (GeneratedSection.isWritable(digits) && HEX.matcher(digits).matches()) {
             keys.set(key, digits);
         } else {
-            result.note(setting, "Not translated. Expected at most 200 pairs of hexadecimal digits, without masks.");
+            result.note(
+                    setting,
+                    "Expected at most 200 pairs of hexadecimal digits, without masks. " + Translation.DEFAULT_APPLIES);
         }
     }
 
@@ -184,25 +206,6 @@ final class CheckTranslator {
         checker.take("type")
                 .ifPresent(type ->
                         result.setText(keys, "query_type", type, type.word(1).toLowerCase(Locale.ROOT)));
-    }
-
-    private Optional<String> command(Statement block, String keyword) {
-        Optional<Statement> setting = block.take(keyword);
-        String command = setting.map(found -> arguments(found, " ").strip()).orElse("");
-        if (command.isEmpty()) {
-            result.note(block, "Not translated. Expected a line \"" + keyword + " COMMAND\" without a condition.");
-            return Optional.empty();
-        }
-        boolean hasQuotedArgument = setting.stream()
-                .anyMatch(found -> found.words().size() > 2
-                        && command.split(" ", -1).length >= found.words().size());
-        if (hasQuotedArgument || QUOTING.matcher(command).find() || !GeneratedSection.isWritable(command)) {
-            result.note(
-                    setting.orElse(block),
-                    "Not translated. Expected a command without quotes or braces in it. Move it into a script.");
-            return Optional.empty();
-        }
-        return Optional.of(command);
     }
 
     private static String arguments(Statement statement, String separator) {

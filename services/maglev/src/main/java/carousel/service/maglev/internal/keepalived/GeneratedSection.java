@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** A section of {@code corosync.conf} that is being written. Keys and subsections keep their order. */
 final class GeneratedSection {
     /** With the key and the indentation, such a value still fits into Corosync's 512 bytes per line. */
-    private static final int MAX_VALUE_BYTES = 400;
+    static final int MAX_VALUE_BYTES = 400;
 
     private static final int MAX_NAME_LENGTH = 56;
     private static final Pattern NOT_IN_NAME = Pattern.compile("[^A-Za-z0-9_-]+");
@@ -65,7 +65,11 @@ final class GeneratedSection {
         text.append(indent).append(name).append(" {\n");
         values.forEach((key, value) ->
                 text.append(inner).append(key).append(": ").append(value).append('\n'));
-        sections.forEach((subsection, section) -> section.write(text, subsection, inner));
+        sections.forEach((subsection, section) -> {
+            if (!section.keys("").isEmpty()) {
+                section.write(text, subsection, inner);
+            }
+        });
         text.append(indent).append("}\n");
     }
 }

@@ -9,37 +9,19 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** The command {@code carousel maglev import}. It runs without a node. */
 public final class ImportProgram {
     private static final String USAGE = """
             carousel maglev import FILE...
             Prints the section "maglev" for corosync.conf that is equivalent to keepalived's configuration. Comments
-            before the section list everything that was not translated or behaves differently.
+            before the section list everything that behaves differently, with its consequence.
 
             Pass each server's keepalived.conf, in the order of the node ids 1, 2 and so on. The first file is
-            translated. The others contribute their priorities, interfaces and preemption settings.
+            translated. The others contribute their priorities, interfaces and preemption settings, and
+            their other differences are listed.
 
             Exit status: 0 success, 1 a file cannot be read or has nothing to translate, 2 usage error.""";
-
-    private static final String NOTIFY_REMEDY =
-            "No program runs when the owner changes. Watch the log or \"carousel maglev --json\".";
-    private static final String CHECK_REMEDY = "Use a check of type command.";
-
-    /** Advice for keywords that Carousel has no key for. */
-    private static final Map<String, String> REMEDIES = Map.ofEntries(
-            Map.entry("notify", NOTIFY_REMEDY),
-            Map.entry("notify_master", NOTIFY_REMEDY),
-            Map.entry("notify_backup", NOTIFY_REMEDY),
-            Map.entry("notify_fault", NOTIFY_REMEDY),
-            Map.entry("smtp_alert", NOTIFY_REMEDY),
-            Map.entry("track_process", CHECK_REMEDY),
-            Map.entry("track_file", CHECK_REMEDY),
-            Map.entry("track_interface", CHECK_REMEDY),
-            Map.entry("user", "Commands run as the node's user."),
-            Map.entry("use_vmac", "The owner uses its interface's MAC address."),
-            Map.entry("sorry_server", "A virtual address without a working backend is withdrawn."));
 
     private ImportProgram() {}
 
@@ -64,7 +46,7 @@ public final class ImportProgram {
             if (out.checkError()) {
                 throw new IOException("The output cannot be written.");
             }
-            if (translation.maglev().keys("").isEmpty()) {
+            if (translation.isEmpty()) {
                 throw new IOException(
                         arguments.get(0) + " has no vrrp_instance or virtual_server that can be translated.");
             }
@@ -83,23 +65,24 @@ public final class ImportProgram {
         for (Path path : paths) {
             files.add(KeepalivedReader.read(path));
         }
-        Statement file = files.get(0);
-        Translation result = new Translation();
-        new VrrpTranslator(result).translate(files);
-        new VirtualServerTranslator(result).translate(file);
-        file.takeAll("global_defs").forEach(settings -> settings.take("router_id"));
-        file.remaining().forEach(statement -> result.note(statement, ("Not translated. " + remedy(statement)).strip()));
+        Translation result = translateFirst(files);
+        for (int i = 1; i < files.size(); i++) {
+            ServerComparison.compare(result, paths.get(i), translateFirst(List.of(files.get(i))));
+        }
         for (String problem : MaglevValidator.validate(result.maglev().keys("maglev."))) {
-            result.note("Correct this before you use the configuration: " + problem);
+            result.note("Correct this before you use the configuration, or the nodes reject it: " + problem);
         }
         return result;
     }
 
-    private static String remedy(Statement statement) {
-        String keyword = statement.keyword();
-        if (keyword.startsWith("$") || keyword.startsWith("@") || keyword.startsWith("~")) {
-            return "Expand parameters, conditions and sequences first.";
-        }
-        return REMEDIES.getOrDefault(keyword, "");
+    private static Translation translateFirst(List<Statement> files) {
+        Statement file = files.get(0);
+        Translation result = new Translation();
+        Commands commands = new Commands(result, file);
+        new VrrpTranslator(result, commands, files).translate();
+        new VirtualServerTranslator(result, commands).translate(file);
+        file.takeAll("global_defs").forEach(settings -> settings.take("router_id"));
+        Leftovers.report(file, result);
+        return result;
     }
 }

@@ -26,9 +26,9 @@ final class KeepalivedReader {
     private static final int MAX_INCLUDE_DEPTH = 16;
     private static final int MAX_BLOCK_DEPTH = 16;
 
-    /** Matches a comment, a quoted word, a brace or a plain word. */
-    private static final Pattern TOKEN =
-            Pattern.compile("([#!].*+)|\"([^\"]*+)\"?|([{}])|((?:\\$\\{\\w*+}|[^\\s\\h#!\"{}])++)");
+    /** Matches a comment, a word in double quotes, a brace, a word in single quotes or a plain word. */
+    private static final Pattern TOKEN = Pattern.compile(
+            "([#!].*+)|\"((?:[^\"\\\\]|\\\\.?)*+)\"?|([{}])|'([^']*+)'|((?:\\$\\{\\w*+}|[^\\s\\h#!\"{}])++)");
 
     private static final Pattern INCLUDE = Pattern.compile("include[rmwba]?");
     private static final Pattern WILDCARD = Pattern.compile("[*?\\[]");
@@ -69,7 +69,10 @@ final class KeepalivedReader {
             Matcher token = TOKEN.matcher(line);
             while (token.find() && token.group(1) == null) {
                 if (token.group(3) == null) {
-                    words.add(Objects.requireNonNullElse(token.group(2), token.group()));
+                    words.add(
+                            token.group(2) == null
+                                    ? Objects.requireNonNullElse(token.group(4), token.group())
+                                    : token.group(2).replace("\\\"", "\""));
                 } else {
                     endStatement(file, location, words, includeDepth);
                     brace(token.group(3), location);

@@ -3,35 +3,70 @@ package carousel.service.maglev.internal.keepalived;
 import carousel.api.config.AddressText;
 import carousel.service.maglev.internal.packet.ip.NumericAddress;
 import carousel.text.Printable;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The result of an import: the section {@code maglev}, and notes on what differs from keepalived. */
+/**
+ * The result of an import: the section {@code maglev}, and comments on what differs from keepalived. Each comment
+ * states the consequence.
+ */
 final class Translation {
     static final int MAX_PORT = 65_535;
     static final int MAX_INTERVAL_MILLIS = 3_600_000;
+    static final String DEFAULT_APPLIES = "The default applies instead.";
+
+    private static final List<String> GENERAL = List.of(
+            "The ring replaces VRRP. A server that still runs keepalived is no peer, and totem.token takes the place of"
+                    + " advert_int.",
+            "A node without quorum gives up its addresses. For two servers, set quorum.two_node; both must then run for"
+                    + " the first start.");
 
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,9}");
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?");
 
     private final GeneratedSection maglev = new GeneratedSection();
     private final Set<String> notes = new LinkedHashSet<>();
+    private final Set<String> remarks = new LinkedHashSet<>();
 
     GeneratedSection maglev() {
         return maglev;
     }
 
+    /** Returns the differences that can change who owns an address, where a connection goes or which program runs. */
     List<String> notes() {
         return List.copyOf(notes);
     }
 
-    /** Adds a note. It names only the statement's keyword, because the other words can be passwords. */
+    /** Returns the other differences. */
+    List<String> remarks() {
+        return List.copyOf(remarks);
+    }
+
+    /** Returns whether the section serves no address. */
+    boolean isEmpty() {
+        return maglev.keys("").keySet().stream()
+                .noneMatch(key -> key.startsWith("floating.") || key.startsWith("vip."));
+    }
+
+    /** Names only the statement's keyword, because the other words can be passwords. */
+    private static String about(Statement statement, String text) {
+        return statement.location() + ": " + statement.word(0).split("=", 2)[0] + ": " + text;
+    }
+
     void note(Statement statement, String text) {
-        String keyword = statement.word(0).split("=", 2)[0];
-        note(statement.location() + ": " + keyword + ": " + text);
+        note(about(statement, text));
+    }
+
+    void remark(Statement statement, String text) {
+        remark(about(statement, text));
+    }
+
+    void remark(String text) {
+        remarks.add(Printable.of(text));
     }
 
     void note(String text) {
@@ -39,42 +74,42 @@ final class Translation {
     }
 
     /** Reads a word as an integer. Adds a note and returns nothing if it is not in the range. */
-    Optional<Integer> integer(Statement statement, int index, int min, int max) {
+    Optional<Integer> integer(Statement statement, int index, int min, int max, String consequence) {
         String word = statement.word(index);
         if (INTEGER.matcher(word).matches() && Integer.parseInt(word) >= min && Integer.parseInt(word) <= max) {
             return Optional.of(Integer.parseInt(word));
         }
-        note(statement, "Not translated. Expected a number from " + min + " to " + max + ".");
+        note(statement, "Expected a number from " + min + " to " + max + ". " + consequence);
         return Optional.empty();
     }
 
     /** Takes a setting of a block whose value is an integer. */
     Optional<Integer> takeInteger(Statement block, int min, int max, String... keywords) {
-        return block.take(keywords).flatMap(setting -> integer(setting, 1, min, max));
+        return block.take(keywords).flatMap(setting -> integer(setting, 1, min, max, DEFAULT_APPLIES));
     }
 
     /** Takes a setting of a block whose value is in seconds, and returns it in milliseconds within the range. */
     Optional<Integer> takeMillis(Statement block, String keyword, int minMillis, int maxMillis) {
         return block.take(keyword).flatMap(setting -> {
             if (!SECONDS.matcher(setting.word(1)).matches()) {
-                note(setting, "Not translated. Expected a number of seconds.");
+                note(setting, "Expected a number of seconds. " + DEFAULT_APPLIES);
                 return Optional.empty();
             }
             long millis = Math.round(Double.parseDouble(setting.word(1)) * 1000);
             int limited = (int) Math.max(minMillis, Math.min(maxMillis, millis));
             if (limited != millis) {
-                note(setting, "Changed to Carousel's limit of " + limited + " ms.");
+                note(setting, "The time is " + limited + " ms instead, which is Carousel's limit.");
             }
             return Optional.of(limited);
         });
     }
 
     /** Returns an IP address in its usual notation. Adds a note and returns nothing if the text is not an address. */
-    Optional<String> address(Statement statement, String text) {
+    Optional<String> address(Statement statement, String text, String consequence) {
         try {
             return Optional.of(AddressText.of(NumericAddress.parse(text)));
         } catch (IllegalArgumentException e) {
-            note(statement, "Not translated. Expected an IP address, without a parameter or a host name.");
+            note(statement, "Expected an IP address, without a parameter or a host name. " + consequence);
             return Optional.empty();
         }
     }
@@ -82,7 +117,7 @@ final class Translation {
     /** Sets a key to text from the file. Adds a note and returns false if {@code corosync.conf} cannot hold it. */
     boolean setText(GeneratedSection section, String key, Statement source, String text) {
         if (!GeneratedSection.isWritable(text)) {
-            note(source, "Not translated. The value is too long for corosync.conf, or contains a brace.");
+            note(source, "The value is too long for corosync.conf, or contains a brace. " + DEFAULT_APPLIES);
             return false;
         }
         section.set(key, text);
@@ -92,13 +127,24 @@ final class Translation {
     /** Returns the text for {@code corosync.conf}, with the notes as comments before the section. */
     String text() {
         StringBuilder text = new StringBuilder();
-        if (!notes.isEmpty()) {
-            text.append("# Review these differences from keepalived:\n");
-            notes.forEach(note -> comment(text, note));
+        comments(text, "Review these differences from keepalived:", notes);
+        comments(
+                text,
+                "These differences concern only mail, logging, timing and tuning, or lines without effect:",
+                remarks);
+        comments(text, "In every configuration:", isEmpty() ? List.of() : GENERAL);
+        if (!isEmpty()) {
+            maglev.write(text, "maglev", "");
+        }
+        return text.toString();
+    }
+
+    private static void comments(StringBuilder text, String heading, Collection<String> comments) {
+        if (!comments.isEmpty()) {
+            text.append("# ").append(heading).append('\n');
+            comments.forEach(note -> comment(text, note));
             text.append('\n');
         }
-        maglev.write(text, "maglev", "");
-        return text.toString();
     }
 
     /** Wraps the note, because Corosync also limits the length of comment lines. */

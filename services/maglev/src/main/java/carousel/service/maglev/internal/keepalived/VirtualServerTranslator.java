@@ -21,6 +21,11 @@ final class VirtualServerTranslator {
     private static final int MAX_WEIGHT = 65_535;
     private static final Set<String> PROTOCOLS = Set.of("tcp", "udp", "sctp");
 
+    /** The schedulers that treat all weights above 0 alike. */
+    private static final Set<String> UNWEIGHTED_SCHEDULERS = Set.of("rr", "lc");
+
+    private static final String NOT_BALANCED = "Its connections are not balanced.";
+
     /** Limits the output, because many virtual servers can refer to one large group. */
     private static final int MAX_ENDPOINTS = 100_000;
 
@@ -35,9 +40,9 @@ final class VirtualServerTranslator {
     private final Map<String, List<Endpoint>> groups = new HashMap<>();
     private int endpointsLeft = MAX_ENDPOINTS;
 
-    VirtualServerTranslator(Translation result) {
+    VirtualServerTranslator(Translation result, Commands commands) {
         this.result = result;
-        checks = new CheckTranslator(result);
+        checks = new CheckTranslator(result, commands);
     }
 
     void translate(Statement file) {
@@ -45,23 +50,23 @@ final class VirtualServerTranslator {
             groups.put(
                     group.word(1),
                     group.takeEntries().stream()
-                            .flatMap(entry -> endpoint(entry, 0).stream())
+                            .flatMap(entry -> endpoint(entry, 0, NOT_BALANCED).stream())
                             .toList());
         }
         file.takeAll("virtual_server").forEach(this::virtualServer);
     }
 
     /** Reads an address and an optional port, beginning at the word with this index. */
-    private Optional<Endpoint> endpoint(Statement statement, int index) {
+    private Optional<Endpoint> endpoint(Statement statement, int index, String consequence) {
         String address = statement.word(index);
         if (address.equalsIgnoreCase("fwmark") || address.contains("-")) {
-            result.note(statement, "Not translated. List each address instead of a firewall mark or a range.");
+            result.note(statement, consequence + " List each address instead of a firewall mark or a range.");
             return Optional.empty();
         }
-        return result.address(statement, address).flatMap(valid -> {
+        return result.address(statement, address, consequence).flatMap(valid -> {
             Optional<Integer> port = statement.word(index + 1).isEmpty()
                     ? Optional.of(0)
-                    : result.integer(statement, index + 1, 0, MAX_PORT);
+                    : result.integer(statement, index + 1, 0, MAX_PORT, consequence);
             return port.map(number -> new Endpoint(valid, number));
         });
     }
@@ -70,19 +75,25 @@ final class VirtualServerTranslator {
         boolean isGroup = server.word(1).equalsIgnoreCase("group");
         List<Endpoint> endpoints = isGroup
                 ? groups.getOrDefault(server.word(2), List.of())
-                : endpoint(server, 1).stream().toList();
+                : endpoint(server, 1, NOT_BALANCED).stream().toList();
         if (endpoints.isEmpty() || endpoints.size() > endpointsLeft) {
             if (isGroup) {
                 result.note(
                         server,
-                        "Not translated. Expected a group with addresses, and at most " + MAX_ENDPOINTS + " in all.");
+                        "Expected a group with addresses, and at most " + MAX_ENDPOINTS + " in all. " + NOT_BALANCED);
             }
             server.skipBlock();
             return;
         }
         endpointsLeft -= endpoints.size();
         String name = isGroup ? server.word(2) : endpoints.get(0).name();
-        String pool = result.maglev().section("pool").add(name, pool(server, name, endpoints));
+        GeneratedSection keys = pool(server, name, endpoints);
+        if (keys.section("backend").keys("").isEmpty()) {
+            result.note(server, "It has no real server. " + NOT_BALANCED);
+            server.skipBlock();
+            return;
+        }
+        String pool = result.maglev().section("pool").add(name, keys);
         Map<String, String> options = options(server);
         for (Endpoint endpoint : endpoints) {
             GeneratedSection vip = new GeneratedSection()
@@ -90,6 +101,8 @@ final class VirtualServerTranslator {
                     .set("port", endpoint.port())
                     .set("pool", pool);
             options.forEach(vip::set);
+            // As with IPVS, the host that has the address serves its other ports and responds to pings.
+            vip.set("other_ports", "local").set("icmp_echo", "reply");
             result.maglev().section("vip").add(endpoint.name(), vip);
         }
     }
@@ -102,22 +115,15 @@ final class VirtualServerTranslator {
             if (PROTOCOLS.contains(protocol)) {
                 keys.set("proto", protocol);
             } else {
-                result.note(setting, "Not translated. Expected TCP, UDP or SCTP.");
+                result.note(setting, "Expected TCP, UDP or SCTP. The address is balanced for TCP.");
             }
         });
-        server.take("lb_algo", "lvs_sched").ifPresent(setting -> {
-            if (Set.of("sh", "mh").contains(setting.word(1).toLowerCase(Locale.ROOT))) {
-                keys.set("key", server.take("sh-port", "mh-port").isPresent() ? "source-port" : "source");
-                server.take("sh-fallback", "mh-fallback");
-            } else {
-                result.note(
-                        setting, "Carousel distributes connections by Maglev hashing, in proportion to the weights.");
-            }
-        });
+        schedule(server, keys);
         server.take("persistence_timeout")
                 .flatMap(setting -> setting.word(1).isEmpty()
                         ? Optional.of(DEFAULT_PERSISTENCE_SECONDS)
-                        : result.integer(setting, 1, 0, Affinity.MAX_TIMEOUT_SECONDS))
+                        : result.integer(
+                                setting, 1, 0, Affinity.MAX_TIMEOUT_SECONDS, "Clients do not keep their backend."))
                 .filter(seconds -> seconds > 0)
                 .ifPresent(seconds -> {
                     keys.set("affinity_s", seconds);
@@ -128,12 +134,37 @@ final class VirtualServerTranslator {
         return keys.keys("");
     }
 
+    private static String scheduler(Statement server) {
+        return server.take("lb_algo", "lvs_sched")
+                .map(setting -> setting.word(1).toLowerCase(Locale.ROOT))
+                .orElse("wlc");
+    }
+
+    private void schedule(Statement server, GeneratedSection keys) {
+        Statement source = server.take("lb_algo", "lvs_sched").orElse(server);
+        String scheduler = scheduler(server);
+        if (scheduler.equals("sh") || scheduler.equals("mh")) {
+            keys.set("key", server.take("sh-port", "mh-port").isPresent() ? "source-port" : "source");
+            server.take("sh-fallback", "mh-fallback");
+            result.remark(source, "The hash differs from that of IPVS, so most clients change their backend once.");
+        } else if (server.takeAll("real_server").size() > 1) {
+            String effect = switch (scheduler) {
+                case "rr", "wrr" ->
+                    "The shares are the same over many connections, but the backends do not take turns.";
+                case "fo", "ovf" ->
+                    "All backends get connections at the same time, and not only the one with the highest weight.";
+                default -> "The shares follow the weights and ignore the load, so a slow backend keeps its share.";
+            };
+            result.note(source, "A hash of each connection selects the backend. " + effect);
+        }
+    }
+
     /** Reads a netmask, as keepalived expects for IPv4, or a prefix length. */
     private Optional<Integer> prefixLength(Statement setting) {
         if (!setting.word(1).contains(".")) {
-            return result.integer(setting, 1, 1, Affinity.WHOLE_ADDRESS);
+            return result.integer(setting, 1, 1, Affinity.WHOLE_ADDRESS, Translation.DEFAULT_APPLIES);
         }
-        return result.address(setting, setting.word(1))
+        return result.address(setting, setting.word(1), Translation.DEFAULT_APPLIES)
                 .map(mask -> new BigInteger(1, NumericAddress.parse(mask).getAddress()).bitCount());
     }
 
@@ -141,14 +172,15 @@ final class VirtualServerTranslator {
         String encapsulation = encapsulation(server).orElse("nat");
         GeneratedSection pool = new GeneratedSection().set("encap", encapsulation);
         Defaults defaults = checks.override(Defaults.OF_KEEPALIVED, server);
+        boolean usesWeights = !UNWEIGHTED_SCHEDULERS.contains(scheduler(server));
         List<Optional<Check>> checkOfEach = new ArrayList<>();
         for (Statement real : server.takeAll("real_server")) {
-            Endpoint endpoint = endpoint(real, 1).orElse(null);
+            Endpoint endpoint = endpoint(real, 1, "It gets no connections.").orElse(null);
             if (endpoint == null) {
                 real.skipBlock();
                 continue;
             }
-            pool.section("backend").add(endpoint.name(), backend(real, endpoint, encapsulation));
+            pool.section("backend").add(endpoint.name(), backend(real, endpoint, encapsulation, usesWeights));
             int port = endpoint.port() == 0 ? endpoints.get(0).port() : endpoint.port();
             checkOfEach.add(checks.ofRealServer(real, port, defaults));
         }
@@ -158,14 +190,15 @@ final class VirtualServerTranslator {
                     .allMatch(other -> other.filter(check::isSameAs).isPresent())) {
                 result.note(
                         server,
-                        "The real servers have different checks, but a pool has one. All backends get the first check."
+                        "The real servers have different checks, but a pool has one. All backends get the first check, which may take a healthy one down."
                                 + (check.command().isEmpty() ? "" : " Make its command read CAROUSEL_BACKEND."));
             }
         });
         return pool.set("check", first.map(check -> checks.add(name, check)).orElse("none"));
     }
 
-    private GeneratedSection backend(Statement real, Endpoint endpoint, String encapsulationOfPool) {
+    private GeneratedSection backend(
+            Statement real, Endpoint endpoint, String encapsulationOfPool, boolean usesWeights) {
         GeneratedSection backend = new GeneratedSection().set("addr", endpoint.address());
         Optional<String> own = encapsulation(real);
         own.ifPresent(encapsulation -> backend.set("encap", encapsulation));
@@ -173,33 +206,36 @@ final class VirtualServerTranslator {
         if (own.orElse(encapsulationOfPool).equals("nat") && endpoint.port() != 0) {
             backend.set("port", endpoint.port());
         }
-        result.takeInteger(real, 0, MAX_WEIGHT, "weight").ifPresent(weight -> backend.set("weight", weight));
+        result.takeInteger(real, 0, MAX_WEIGHT, "weight")
+                .filter(weight -> usesWeights || weight == 0)
+                .ifPresent(weight -> backend.set("weight", weight));
         return backend;
     }
 
     private Optional<String> encapsulation(Statement block) {
-        return block.take("lb_kind", "lvs_method")
-                .flatMap(setting -> switch (setting.word(1).toLowerCase(Locale.ROOT)) {
-                    case "nat" -> Optional.of("nat");
-                    case "dr" -> Optional.of("direct");
-                    case "tun" -> Optional.of(tunnel(setting));
-                    default -> {
-                        result.note(setting, "Not translated. Expected NAT, DR or TUN.");
-                        yield Optional.empty();
-                    }
-                });
+        return block.take("lb_kind", "lvs_method").flatMap(setting -> switch (setting.word(1)
+                .toLowerCase(Locale.ROOT)) {
+            case "nat" -> Optional.of("nat");
+            case "dr" -> Optional.of("direct");
+            case "tun" -> Optional.of(tunnel(setting));
+            default -> {
+                result.note(setting, "Expected NAT, DR or TUN. " + Translation.DEFAULT_APPLIES);
+                yield Optional.empty();
+            }
+        });
     }
 
     private String tunnel(Statement setting) {
-        result.note("Tunnels need a source address for each node. Add tunnel.ID or tunnel6.ID to the section maglev.");
+        result.note(
+                "Tunnels need a source address for each node. No node forwards packets until you add tunnel.ID or tunnel6.ID to the section maglev.");
         List<String> words = setting.words().stream()
                 .map(word -> word.toLowerCase(Locale.ROOT))
                 .toList();
         if (words.contains("csum") || words.contains("remcsum")) {
-            result.note(setting, "The checksum option is not translated.");
+            result.note(setting, "Tunnel packets have no checksum, so a backend that requires one drops them.");
         }
         if (words.contains("port")) {
-            result.integer(setting, words.indexOf("port") + 1, 1, MAX_PORT)
+            result.integer(setting, words.indexOf("port") + 1, 1, MAX_PORT, Translation.DEFAULT_APPLIES)
                     .ifPresent(port -> result.maglev().set("gue_port", port));
         }
         if (words.contains("gue")) {

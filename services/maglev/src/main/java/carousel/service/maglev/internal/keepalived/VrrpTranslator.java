@@ -4,23 +4,27 @@ import static carousel.service.maglev.internal.keepalived.Translation.MAX_INTERV
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Translates VRRP instances into floating addresses. The instances of a sync group become one floating address. */
 final class VrrpTranslator {
     /** The default of both keepalived and Carousel. */
     private static final int DEFAULT_PRIORITY = 100;
 
-    private static final int MAX_PRIORITY = 255;
+    static final String ONE_FILE = "The priorities are those of node 1. Other nodes have " + DEFAULT_PRIORITY
+            + ", so the preferred owner may change. Pass the files of all servers in the order of their node ids.";
 
-    /** These settings configure VRRP's own messages and election, which the ring replaces. */
-    private static final String[] PROTOCOL_SETTINGS = {
-        "state",
+    private static final int MAX_PRIORITY = 255;
+    private static final int MAX_GARP_REPEAT = 100;
+
+    /** These settings configure VRRP's own messages, which the ring replaces, or name what Carousel always does. */
+    private static final String[] IMPLIED_SETTINGS = {
         "virtual_router_id",
         "advert_int",
         "version",
@@ -28,48 +32,49 @@ final class VrrpTranslator {
         "unicast_src_ip",
         "unicast_peer",
         "mcast_src_ip",
-        "native_ipv6"
+        "native_ipv6",
+        "accept",
+        "preempt",
+        "promote_secondaries"
     };
 
-    private final Translation result;
-    private final CheckTranslator checks;
-    private final Map<String, String> checksByScript = new HashMap<>();
+    /** What one server's instance contributes to the election. A server without the instance has the priority 0. */
+    private record Candidate(int priority, boolean preempts, int delayMillis) {}
 
-    VrrpTranslator(Translation result) {
+    private final Translation result;
+    private final Statement file;
+    private final List<Map<String, Statement>> instancesByNode;
+    private final TrackerTranslator trackers;
+    private final NotifyTranslator notifications;
+
+    /** {@code files} are those of the nodes with the ids 1, 2 and so on. */
+    VrrpTranslator(Translation result, Commands commands, List<Statement> files) {
         this.result = result;
-        checks = new CheckTranslator(result);
+        file = files.get(0);
+        instancesByNode = files.stream().map(VrrpTranslator::instancesByRouter).toList();
+        trackers = new TrackerTranslator(result, new CheckTranslator(result, commands), file);
+        notifications = new NotifyTranslator(result, commands);
     }
 
-    /**
-     * Translates the first file, and takes the priorities from all files.
-     *
-     * @param files the files of the nodes with the ids 1, 2 and so on
-     */
-    void translate(List<Statement> files) {
-        Statement file = files.get(0);
-        for (Statement script : file.takeAll("vrrp_script")) {
-            checks.ofScript(script)
-                    .ifPresent(check -> checksByScript.put(script.word(1), checks.add(script.word(1), check)));
-        }
-        List<Map<String, Statement>> instancesByNode =
-                files.stream().map(VrrpTranslator::instancesByRouter).toList();
+    /** Translates the first file, and takes the priorities, interfaces and preemption from all files. */
+    void translate() {
         Map<String, Statement> ungrouped = new LinkedHashMap<>();
         for (Statement instance : file.takeAll("vrrp_instance")) {
             if (ungrouped.putIfAbsent(instance.word(1), instance) != null) {
-                result.note(instance, "Not translated. An earlier instance has the same name.");
+                result.note(instance, "An earlier instance has the same name, so no node serves these addresses.");
                 instance.skipBlock();
             }
         }
         for (Statement group : file.takeAll("vrrp_sync_group")) {
-            List<Statement> instances = new ArrayList<>();
-            for (Statement entry : entries(group, "group")) {
-                entry.words()
-                        .forEach(name ->
-                                Optional.ofNullable(ungrouped.remove(name)).ifPresent(instances::add));
-            }
-            floating(group, instances, instancesByNode);
+            List<Statement> instances = group.takeAll("group").stream()
+                    .flatMap(list -> list.takeEntries().stream())
+                    .flatMap(entry -> entry.words().stream())
+                    .flatMap(name -> Optional.ofNullable(ungrouped.remove(name)).stream())
+                    .toList();
+            floating(group, instances);
         }
-        ungrouped.values().forEach(instance -> floating(instance, List.of(instance), instancesByNode));
+        ungrouped.values().forEach(instance -> floating(instance, List.of(instance)));
+        trackers.finish();
     }
 
     private static Map<String, Statement> instancesByRouter(Statement file) {
@@ -88,112 +93,129 @@ final class VrrpTranslator {
                 .orElse(instance.word(1));
     }
 
-    private static List<Statement> entries(Statement block, String... keywords) {
-        return block.takeAll(keywords).stream()
-                .flatMap(list -> list.takeEntries().stream())
+    /** Returns the instance in the file of each node. As in VRRP, the router id counts more than the name. */
+    private List<Optional<Statement>> counterparts(Statement instance) {
+        String router = routerKey(instance);
+        return instancesByNode.stream()
+                .map(ofNode -> {
+                    Optional<Statement> byName = Optional.ofNullable(ofNode.get(instance.word(1)));
+                    return byName.filter(found -> routerKey(found).equals(router))
+                            .or(() -> Optional.ofNullable(ofNode.get(router)))
+                            .or(() -> byName);
+                })
                 .toList();
     }
 
-    private void floating(Statement source, List<Statement> instances, List<Map<String, Statement>> instancesByNode) {
-        Set<String> addresses = new LinkedHashSet<>();
-        Set<String> interfaces = new LinkedHashSet<>();
-        Set<String> checkNames = new LinkedHashSet<>(trackedChecks(source));
+    private void floating(Statement source, List<Statement> instances) {
+        AddressTranslator addresses = new AddressTranslator(result);
         for (Statement instance : instances) {
-            instance.takeAll(PROTOCOL_SETTINGS).forEach(Statement::skipBlock);
-            String device = interfaceOf(instance);
-            for (Statement entry : entries(instance, "virtual_ipaddress", "virtual_ipaddress_excluded")) {
-                addressWithPrefix(entry).ifPresent(addresses::add);
-                interfaces.add(deviceOf(entry).orElse(device));
-            }
-            checkNames.addAll(trackedChecks(instance));
+            instance.takeAll(IMPLIED_SETTINGS).forEach(Statement::skipBlock);
+            addresses.add(
+                    instance,
+                    counterparts(instance).stream().flatMap(Optional::stream).toList());
         }
-        GeneratedSection keys = new GeneratedSection();
+        List<Statement> blocks =
+                Stream.concat(Stream.of(source), instances.stream()).distinct().toList();
         if (addresses.isEmpty()) {
-            result.note(source, "Not translated. It has no virtual address.");
-        }
-        if (addresses.isEmpty() || !result.setText(keys, "addr", source, String.join(" ", addresses))) {
-            instances.forEach(Statement::skipBlock);
+            result.note(source, "It has no virtual address. No owner is elected, and its scripts do not run.");
+            blocks.forEach(Statement::skipBlock);
             return;
         }
-        Statement first = instances.get(0);
-        List<Optional<Statement>> counterparts = instancesByNode.stream()
-                .map(ofNode -> Optional.ofNullable(ofNode.getOrDefault(first.word(1), ofNode.get(routerKey(first)))))
+        GeneratedSection keys = new GeneratedSection();
+        addresses.write(source, keys);
+        boolean usesWeights =
+                source.take("sync_group_tracking_weight", "global_tracking").isPresent() || blocks.size() == 1;
+        trackers.translate(blocks, addresses.interfaces(), usesWeights, keys);
+        List<List<Candidate>> elections =
+                instances.stream().map(this::candidates).toList();
+        if (elections.stream().distinct().count() > 1) {
+            result.note(
+                    source, "Its instances differ in priority or preemption. The first one decides for all addresses.");
+        }
+        election(source, elections.get(0), keys);
+        announcements(instances, keys);
+        notifications.translate(result.maglev().section("floating").add(source.word(1), keys), blocks);
+    }
+
+    private List<Candidate> candidates(Statement instance) {
+        return counterparts(instance).stream()
+                .map(found -> found.map(this::candidate).orElse(new Candidate(0, false, 0)))
                 .toList();
-        if (interfaces.size() > 1) {
+    }
+
+    private Candidate candidate(Statement instance) {
+        int priority = result.takeInteger(instance, 1, MAX_PRIORITY, "priority").orElse(DEFAULT_PRIORITY);
+        boolean startsAsMaster = instance.take("state")
+                        .filter(state -> state.word(1).equals("MASTER"))
+                        .isPresent()
+                || priority == MAX_PRIORITY;
+        Optional<Integer> delayMillis = result.takeMillis(instance, "preempt_delay", 0, MAX_INTERVAL_MILLIS);
+        if (startsAsMaster) {
+            instance.takeAll("nopreempt", "preempt_delay")
+                    .forEach(setting -> result.remark(
+                            setting,
+                            "keepalived ignores it with state MASTER or priority 255, so this server takes the address"
+                                    + " back at once, as before."));
+            return new Candidate(priority, true, 0);
+        }
+        return new Candidate(priority, instance.take("nopreempt").isEmpty(), delayMillis.orElse(0));
+    }
+
+    private void election(Statement source, List<Candidate> candidates, GeneratedSection keys) {
+        List<String> preempting = new ArrayList<>();
+        Set<Integer> delays = new HashSet<>();
+        Candidate preferred = new Candidate(0, false, 0);
+        for (int i = 0; i < candidates.size(); i++) {
+            Candidate candidate = candidates.get(i);
+            keys.section("priority").set(Integer.toString(i + 1), candidate.priority());
+            if (candidate.preempts()) {
+                preempting.add(Integer.toString(i + 1));
+                delays.add(candidate.delayMillis());
+                preferred = candidate.priority() > preferred.priority() ? candidate : preferred;
+            }
+        }
+        boolean allPreempt = candidates.stream().allMatch(one -> one.preempts() || one.priority() == 0);
+        keys.set("preempt", allPreempt ? "yes" : "no");
+        if (!allPreempt && !preempting.isEmpty()) {
+            result.setText(keys, "preempt_nodes", source, String.join(" ", preempting));
+        }
+        if (preferred.delayMillis() > 0) {
+            keys.set("preempt_delay_ms", preferred.delayMillis());
+        }
+        if (delays.size() > 1) {
+            result.remark(
+                    source,
+                    "All servers wait " + preferred.delayMillis()
+                            + " ms before they preempt, as the preferred one does.");
+        }
+        if (candidates.size() == 1) {
+            result.note(ONE_FILE);
+        } else if (candidates.stream()
+                        .map(Candidate::priority)
+                        .filter(priority -> priority > 0)
+                        .distinct()
+                        .count()
+                < candidates.stream().filter(one -> one.priority() > 0).count()) {
             result.note(
                     source,
-                    "The addresses are on several interfaces. Each gets the interface whose subnet contains it.");
-        } else if (!interfaces.contains("")) {
-            if (interfaces.contains(interfaceOf(first))) {
-                counterparts.forEach(
-                        other -> other.map(VrrpTranslator::interfaceOf).ifPresent(interfaces::add));
-            }
-            result.setText(
-                    keys, "interface", source, String.join(" ", interfaces).strip());
-        }
-        if (!checkNames.isEmpty()) {
-            result.setText(keys, "check", source, String.join(" ", checkNames));
-        }
-        election(first, counterparts, keys);
-        instances.forEach(instance -> instance.takeAll("priority", "preempt", "nopreempt", "preempt_delay"));
-        result.maglev().section("floating").add(source.word(1), keys);
-    }
-
-    private void election(Statement instance, List<Optional<Statement>> counterparts, GeneratedSection keys) {
-        // Only the settings of the node with the highest priority decide whether it takes an address back.
-        Statement preferred = instance;
-        int highest = 0;
-        for (int i = 0; i < counterparts.size(); i++) {
-            Optional<Statement> counterpart = counterparts.get(i);
-            int priority = counterpart
-                    .map(found -> result.takeInteger(found, 1, MAX_PRIORITY, "priority")
-                            .orElse(DEFAULT_PRIORITY))
-                    .orElse(0);
-            keys.section("priority").set(Integer.toString(i + 1), priority);
-            if (counterpart.isPresent() && priority > highest) {
-                highest = priority;
-                preferred = counterpart.get();
-            }
-        }
-        keys.set("preempt", preferred.take("nopreempt").isPresent() ? "no" : "yes");
-        result.takeMillis(preferred, "preempt_delay", 0, MAX_INTERVAL_MILLIS)
-                .ifPresent(millis -> keys.set("preempt_delay_ms", millis));
-        if (counterparts.size() == 1) {
-            result.note("The priorities are those of node 1, and other nodes have " + DEFAULT_PRIORITY
-                    + ". To import theirs too, pass the files of all servers in the order of their node ids.");
+                    "Servers have equal priorities. keepalived prefers the higher IP address, and Carousel does not.");
         }
     }
 
-    private static String interfaceOf(Statement instance) {
-        return instance.take("interface").map(setting -> setting.word(1)).orElse("");
+    /** Translates the gratuitous ARP settings. Those of an instance override the global ones. */
+    private void announcements(List<Statement> instances, GeneratedSection keys) {
+        file.takeAll("global_defs").forEach(settings -> announcements(settings, "vrrp_garp_master_", keys));
+        instances.forEach(instance -> announcements(instance, "garp_master_", keys));
     }
 
-    private Optional<String> addressWithPrefix(Statement entry) {
-        String[] parts = entry.word(0).split("/", 2);
-        return result.address(entry, parts[0]).map(address -> parts.length == 1 ? address : address + "/" + parts[1]);
-    }
-
-    private Optional<String> deviceOf(Statement entry) {
-        int index = entry.words().indexOf("dev");
-        if (entry.words().size() > (index < 0 ? 1 : 3)) {
-            result.note(entry, "Only the address and the option dev are translated.");
+    private void announcements(Statement block, String prefix, GeneratedSection keys) {
+        for (String time : List.of("delay", "refresh")) {
+            result.takeMillis(block, prefix + time, 0, MAX_INTERVAL_MILLIS)
+                    .ifPresent(millis -> keys.set("garp_" + time + "_ms", millis));
         }
-        return index < 0 ? Optional.empty() : Optional.of(entry.word(index + 1));
-    }
-
-    private List<String> trackedChecks(Statement block) {
-        List<String> names = new ArrayList<>();
-        for (Statement entry : entries(block, "track_script")) {
-            String name = checksByScript.get(entry.word(0));
-            if (name == null) {
-                result.note(entry, "Not tracked, because no vrrp_script of this name was translated.");
-                continue;
-            }
-            names.add(name);
-            if (entry.words().size() > 1) {
-                checks.noteWeight(entry);
-            }
+        for (String count : List.of("repeat", "refresh_repeat")) {
+            result.takeInteger(block, 1, MAX_GARP_REPEAT, prefix + count)
+                    .ifPresent(number -> keys.set("garp_" + count, number));
         }
-        return names;
     }
 }

@@ -34,7 +34,7 @@ class ImportProgramTest {
                 fall 3
             }
             vrrp_instance LAN {
-                state MASTER
+                state BACKUP
                 interface eth0
                 virtual_router_id 51
                 priority 150   # preferred
@@ -70,14 +70,10 @@ class ImportProgramTest {
             }
             """;
 
-    private static final String BACKUP = """
-            vrrp_instance other_name {
-                interface ens3
-                virtual_router_id 51
-                priority 90
-                nopreempt
-            }
-            """;
+    private static final String BACKUP = PRIMARY.replace("LAN", "other_name")
+            .replace("eth0", "ens3")
+            .replace("priority 150", "priority 90")
+            .replace("preempt_delay 1.5", "nopreempt");
 
     @TempDir
     Path directory;
@@ -109,13 +105,14 @@ class ImportProgramTest {
 
         assertEquals(List.of(), result.notes());
         assertEquals(
-                "addr=192.0.2.10/24, interface=eth0 ens3, check=nginx, preempt=yes, preempt_delay_ms=1500, "
+                "addr=192.0.2.10/24, interface=eth0 ens3, check=nginx, preempt=no, preempt_nodes=1, preempt_delay_ms=1500, "
                         + "priority.1=150, priority.2=90",
                 keys(result, "floating.LAN."));
         assertEquals("type=command, interval_ms=2000, timeout_ms=2000, rise=1, fall=3", keys(result, "check.nginx."));
         assertEquals("nginx=/usr/bin/pgrep -x nginx", keys(result, "command."));
         assertEquals(
-                "addr=192.0.2.10, port=443, pool=192_0_2_10-443, key=source, affinity_s=50, affinity_prefix=24",
+                "addr=192.0.2.10, port=443, pool=192_0_2_10-443, key=source, affinity_s=50, affinity_prefix=24, "
+                        + "other_ports=local, icmp_echo=reply",
                 keys(result, "vip.192_0_2_10-443."));
         assertEquals(
                 "encap=direct, check=192_0_2_10-443, backend.192_0_2_1-443.addr=192.0.2.1, "
@@ -123,7 +120,7 @@ class ImportProgramTest {
                 keys(result, "pool.192_0_2_10-443."));
         assertEquals(
                 "type=https, path=/health, host=shop.example, status=200 204, expect=all well, port=443, "
-                        + "interval_ms=6000, timeout_ms=5000, rise=1, fall=3",
+                        + "interval_ms=6000, timeout_ms=5000, rise=1, fall=3, via=backend",
                 keys(result, "check.192_0_2_10-443."));
     }
 
@@ -143,7 +140,9 @@ class ImportProgramTest {
                 """);
 
         assertEquals(
-                "both.addr=10.0.0.1 2001:db8::1/64, both.preempt=no, both.priority.1=100", keys(result, "floating."));
+                "preempt=no, addr.1=10.0.0.1, addr.2=2001:db8::1/64, interface.1=eth0, interface.2=eth1, priority.1=100",
+                keys(result, "floating.both."));
+        assertTrue(result.notes().get(0).contains("differ in priority or preemption"), result::text);
     }
 
     @ParameterizedTest
@@ -174,7 +173,7 @@ class ImportProgramTest {
         Translation result = translate(
                 "virtual_server 192.0.2.1 53 {\nreal_server 10.0.0.1 {\n" + checker.replace(';', '\n') + "\n}\n}");
 
-        assertEquals(List.of(), result.notes());
+        assertEquals(checker.equals("SMTP_CHECK") ? 1 : 0, result.notes().size(), result::text);
         assertEquals(expected, keys(result, "check.192_0_2_1-53.").split(", interval_ms", -1)[0]);
     }
 
@@ -194,14 +193,12 @@ class ImportProgramTest {
                     }
                     real_server 10.0.0.2 80 { weight many }
                 }
-                vrrp_script quoted { script "/bin/sh -c 'exit 0'" }
                 """);
 
         assertEquals(
                 List.of(
                         "0.conf:10: TCP_CHECK",
                         "0.conf:12: weight",
-                        "0.conf:14: script",
                         "0.conf:1: $PASSWORD",
                         "0.conf:2: virtual_server",
                         "0.conf:5: virtual_server",
@@ -238,9 +235,12 @@ class ImportProgramTest {
                 """);
 
         assertEquals(
-                "192_0_2_1-80.addr=192.0.2.1, 192_0_2_1-80.port=80, 192_0_2_1-80.pool=web, "
-                        + "192_0_2_2-81.addr=192.0.2.2, 192_0_2_2-81.port=81, 192_0_2_2-81.pool=web",
-                keys(result, "vip."));
+                "addr=192.0.2.1, port=80, pool=web, other_ports=local, icmp_echo=reply",
+                keys(result, "vip.192_0_2_1-80."));
+        assertEquals(
+                "addr=192.0.2.2, port=81, pool=web, other_ports=local, icmp_echo=reply",
+                keys(result, "vip.192_0_2_2-81."));
+        assertEquals("", keys(result, "vip.192_0_2_3-82."));
     }
 
     @Test
@@ -309,6 +309,15 @@ class ImportProgramTest {
         assertEquals(0, ImportProgram.run(List.of(good.toString()), out, out));
         assertTrue(output.toString(UTF_8).contains("\nmaglev {\n    check {\n        nginx {\n"));
         assertEquals(1, ImportProgram.run(List.of(empty.toString()), out, out));
+        for (String useless : List.of(
+                "vrrp_script a { script true }\nvrrp_instance b { track_script { a } }",
+                "vrrp_instance b { virtual_ipaddress { $ADDRESS } }",
+                "virtual_server 192.0.2.1 80 { lb_kind DR }")) {
+            assertEquals(
+                    1,
+                    ImportProgram.run(List.of(Files.writeString(empty, useless).toString()), out, out),
+                    useless);
+        }
         assertEquals(2, ImportProgram.run(List.of(), out, out));
     }
 }

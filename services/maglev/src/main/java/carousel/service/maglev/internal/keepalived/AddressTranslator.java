@@ -1,0 +1,138 @@
+package carousel.service.maglev.internal.keepalived;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+/** Collects the addresses of one floating address section, with their interfaces. */
+final class AddressTranslator {
+    private static final Pattern PREFIX_LENGTH = Pattern.compile("[1-9][0-9]{0,2}");
+    private static final String NOT_SERVED = "No node serves this address.";
+
+    private final Translation result;
+
+    /** The addresses by the names that their interface has on the servers. */
+    private final Map<List<String>, List<String>> addresses = new LinkedHashMap<>();
+
+    AddressTranslator(Translation result) {
+        this.result = result;
+    }
+
+    /** Adds the addresses of an instance. {@code counterparts} has that instance from the file of each server. */
+    void add(Statement instance, List<Statement> counterparts) {
+        List<UnaryOperator<String>> interfaces =
+                counterparts.stream().map(AddressTranslator::interfacesOf).toList();
+        for (Statement entry : entries(instance)) {
+            Optional<String> address = address(entry);
+            if (address.isEmpty()) {
+                continue;
+            }
+            noteOptions(entry);
+            List<String> names = interfaces.stream()
+                    .map(ofServer -> ofServer.apply(entry.word(0)))
+                    .filter(name -> !name.isEmpty())
+                    .distinct()
+                    .toList();
+            if (names.size() > 1) {
+                result.remark(
+                        instance, "The servers use different interfaces. Each takes the first of them that it has.");
+            }
+            addresses.computeIfAbsent(names, unused -> new ArrayList<>()).add(address.get());
+        }
+    }
+
+    private static List<Statement> entries(Statement instance) {
+        return instance.takeAll("virtual_ipaddress", "virtual_ipaddress_excluded").stream()
+                .flatMap(list -> list.takeEntries().stream())
+                .toList();
+    }
+
+    /** Returns the interface for each address of an instance, or an empty string. */
+    private static UnaryOperator<String> interfacesOf(Statement instance) {
+        String ofInstance =
+                instance.take("interface").map(setting -> setting.word(1)).orElse("");
+        Map<String, String> devices = new HashMap<>();
+        entries(instance).stream()
+                .filter(entry -> entry.words().contains("dev"))
+                .forEach(entry ->
+                        devices.put(entry.word(0), entry.word(entry.words().indexOf("dev") + 1)));
+        return address -> devices.getOrDefault(address, ofInstance);
+    }
+
+    private Optional<String> address(Statement entry) {
+        String[] parts = entry.word(0).split("/", 2);
+        if (parts.length == 2 && !PREFIX_LENGTH.matcher(parts[1]).matches()) {
+            result.note(entry, "Expected a prefix length after the slash. " + NOT_SERVED);
+            return Optional.empty();
+        }
+        return result.address(entry, parts[0], NOT_SERVED)
+                .map(address -> parts.length == 1 ? address : address + "/" + parts[1]);
+    }
+
+    private void noteOptions(Statement entry) {
+        for (int i = 1; i < entry.words().size(); i += 2) {
+            String option = entry.word(i);
+            if (option.equals("label")) {
+                result.remark(entry, "The address gets no label, so \"ip address\" shows it but ifconfig does not.");
+            } else if (option.equals("brd") || option.equals("broadcast")) {
+                result.remark(entry, "The address gets no broadcast address of its own. That of the interface stays.");
+            } else if (!option.equals("dev")
+                    && !(option.equals("scope") && entry.word(i + 1).equals("global"))) {
+                result.note(
+                        entry,
+                        "Of the options, only dev is translated. The address is an ordinary one of global scope.");
+            }
+        }
+    }
+
+    boolean isEmpty() {
+        return addresses.isEmpty();
+    }
+
+    Set<String> interfaces() {
+        Set<String> names = new HashSet<>();
+        addresses.keySet().forEach(names::addAll);
+        return names;
+    }
+
+    /** Writes the keys {@code addr} and {@code interface}, in parts if one line cannot hold them. */
+    void write(Statement source, GeneratedSection keys) {
+        List<Map.Entry<List<String>, String>> parts = new ArrayList<>();
+        addresses.forEach((names, all) -> lines(all).forEach(line -> parts.add(Map.entry(names, line))));
+        for (int i = 0; i < parts.size(); i++) {
+            String part = Integer.toString(i + 1);
+            String names = String.join(" ", parts.get(i).getKey());
+            if (parts.size() == 1) {
+                keys.set("addr", parts.get(i).getValue());
+            } else {
+                keys.section("addr").set(part, parts.get(i).getValue());
+            }
+            if (!names.isEmpty()) {
+                boolean isCommon = addresses.size() == 1;
+                result.setText(
+                        isCommon ? keys : keys.section("interface"), isCommon ? "interface" : part, source, names);
+            }
+        }
+    }
+
+    private static List<String> lines(List<String> all) {
+        List<String> lines = new ArrayList<>();
+        String line = "";
+        for (String address : all.stream().distinct().toList()) {
+            if (line.length() + 1 + address.length() > GeneratedSection.MAX_VALUE_BYTES) {
+                lines.add(line);
+                line = "";
+            }
+            line = line.isEmpty() ? address : line + " " + address;
+        }
+        lines.add(line);
+        return lines;
+    }
+}
