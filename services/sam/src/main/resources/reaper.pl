@@ -7,23 +7,33 @@
 my $PR_SET_CHILD_SUBREAPER = 36;
 my $WNOHANG = 1;
 
-my $prctl = 0 + shift @ARGV;
-syscall($prctl, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0 or die "prctl failed: $!\n";
-
 my ($main, $is_terminated);
 $SIG{TERM} = sub { $is_terminated = 1; kill 'KILL', $main if $main };
-$main = fork;
-defined $main or die "fork failed: $!\n";
-if ($main == 0) {
-    $SIG{TERM} = 'DEFAULT';
-    setpgrp 0, 0;
-    open STDERR, '>&', STDOUT;
-    $ENV{CAROUSEL_SAM_GUARD} = delete $ENV{CAROUSEL_SAM_REAPER};
-    delete $ENV{PERL_BADLANG};
-    exec { $ARGV[0] } @ARGV;
-    print STDERR "Cannot run $ARGV[0]: $!\n";
-    exit 127;
+
+if ($ARGV[0] ne 'wait') {
+    my $prctl = 0 + shift @ARGV;
+    syscall($prctl, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0 or die "prctl failed: $!\n";
+    $main = fork;
+    defined $main or die "fork failed: $!\n";
+    if ($main == 0) {
+        $SIG{TERM} = 'DEFAULT';
+        setpgrp 0, 0;
+        open STDERR, '>&', STDOUT;
+        $ENV{CAROUSEL_SAM_GUARD} = delete $ENV{CAROUSEL_SAM_REAPER};
+        delete $ENV{PERL_BADLANG};
+        exec { $ARGV[0] } @ARGV;
+        print STDERR "Cannot run $ARGV[0]: $!\n";
+        exit 127;
+    }
+    # Drop the command from the arguments, or "pgrep -f" would find the application twice. An assignment to $0 would
+    # also overwrite the mark in the environment.
+    $SIG{TERM} = 'IGNORE';
+    kill 'KILL', $main if $is_terminated;
+    exec $^X, $0, 'wait', $main;
+    kill 'KILL', $main;
+    die "exec failed: $!\n";
 }
+$main = $ARGV[1];
 kill 'KILL', $main if $is_terminated;
 $SIG{$_} = 'IGNORE' for qw(PIPE HUP INT QUIT USR1 USR2);
 syswrite STDERR, "$main\n";
