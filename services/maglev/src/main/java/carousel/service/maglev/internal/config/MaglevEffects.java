@@ -109,7 +109,12 @@ final class MaglevEffects {
                 effects.add(disruptive(subject + " moves if " + names.name(node) + " owns it."));
             }
         }
-        if (now.preempt() && (!old.preempt() || !old.priorities().equals(now.priorities()))) {
+        boolean mayPreferOtherNode =
+                old.preemption().isForAllNodes() != now.preemption().isForAllNodes()
+                        || !old.preemption().nodeIds().equals(now.preemption().nodeIds())
+                        || !old.priorities().equals(now.priorities())
+                        || !weightedChecks(old).equals(weightedChecks(now));
+        if (now.preempt() && mayPreferOtherNode) {
             effects.add(disruptive(subject + " moves to the working node with the highest priority."));
         }
         boolean needsOtherApplication =
@@ -117,9 +122,14 @@ final class MaglevEffects {
         if (needsOtherApplication) {
             effects.add(disruptive(subject + " is released unless its owner runs " + now.application() + "."));
         }
-        if (!old.probes().containsAll(now.probes())) {
+        if (now.checks().stream()
+                .anyMatch(check -> check.isRequired() && !old.checks().contains(check))) {
             effects.add(disruptive(subject + " is released unless its owner passes the new checks."));
         }
+    }
+
+    private static List<FloatingSettings.TrackedCheck> weightedChecks(FloatingSettings floating) {
+        return floating.checks().stream().filter(check -> !check.isRequired()).toList();
     }
 
     private void comparePool(PoolSettings old, PoolSettings now) {

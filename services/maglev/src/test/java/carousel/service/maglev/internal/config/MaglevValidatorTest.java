@@ -79,6 +79,23 @@ class MaglevValidatorTest {
     }
 
     @Test
+    void weightedCheckCanMoveAnAddressButNeverReleasesIt() {
+        ClusterConfiguration weighted = with("floating.web.weight.alive", "-20");
+        assertEquals(List.of(), validator.effects(file(VALID), weighted));
+        assertEquals(
+                List.of(ChangeEffect.disruptive(
+                        "Floating address web is released unless its owner passes the new checks.")),
+                validator.effects(weighted, file(VALID)));
+
+        Map<String, String> preempting = new HashMap<>(weighted.keys());
+        preempting.put("maglev.floating.web.preempt", "yes");
+        assertEquals(
+                List.of(ChangeEffect.disruptive(
+                        "Floating address web moves to the working node with the highest priority.")),
+                validator.effects(with("floating.web.preempt", "yes"), file(preempting)));
+    }
+
+    @Test
     void predictsTheEffectsOfRemovals() {
         assertEquals(
                 List.of(
