@@ -14,6 +14,7 @@ from harness.failure import Failure, await_true
 from harness.shell import Shell
 
 ADDRESS = "192.0.2.10"
+RING_NETWORK = "198.51.100."
 SERVERS = (1, 2)
 CLIENT = 3
 SWITCH = 0
@@ -59,12 +60,22 @@ class TwoServers(abc.ABC):
             self.ip(SWITCH, f"link add port{host} up master br0 type veth {peer}")
             self.ip(host, "link set eth0 up")
             self.ip(host, f"address add 192.0.2.{host}/24 dev eth0")
+        self.ip(SWITCH, "link add br1 up type bridge")
+        for server in SERVERS:
+            peer = f"peer name eth1 netns {self._prefix}{server}"
+            self.ip(SWITCH, f"link add direct{server} up master br1 type veth {peer}")
+            self.ip(server, "link set eth1 up")
+            self.ip(server, f"address add {RING_NETWORK}{server}/24 dev eth1")
         for server in SERVERS:
             home = self.directory / str(server)
             home.mkdir()
             (home / "nginx.conf").write_text(NGINX)
             self._spawn(server, "nginx", "-e", "stderr", "-p", f"{home}/", "-c", "nginx.conf")
             self.start(server)
+
+    def set_direct_cable(self, is_connected: bool) -> None:
+        """Makes the second network, which only joins the servers, pass or silently drop packets."""
+        self.ip(SWITCH, f"link set direct{SERVERS[0]} {'master br1' if is_connected else 'nomaster'}")
 
     def _remove(self, host: int) -> None:
         with processes.signals_deferred():
@@ -135,7 +146,7 @@ class KeepalivedServers(TwoServers):
 
 
 class CarouselServers(TwoServers):
-    """Runs the corosync.conf of the tutorial in docs/maglev.md."""
+    """Runs the corosync.conf of the tutorial in docs/maglev.md, with the ring on the direct cable."""
 
     name = "Carousel"
 
@@ -168,6 +179,7 @@ class CarouselServers(TwoServers):
             lines = page[page.index("    totem {") :].splitlines()
             text = "\n".join(itertools.takewhile(lambda line: not line or line.startswith("    "), lines))
             text = text.replace("totem {", f"totem {{\nkeyfile: {key}").replace("to_syslog", "to_stderr")
+            text = text.replace("ring0_addr: 192.0.2.", f"ring0_addr: {RING_NETWORK}")
             if self._uses_xdp:
                 text = text.replace("maglev {", "maglev {\ninterfaces: eth0\npersistent: yes")
             configuration.write_text(text + "\n")

@@ -3,9 +3,10 @@
 Two servers run nginx. Carousel runs the two-server tutorial of docs/maglev.md. keepalived runs VRRP with its defaults
 and without IPVS, so the owner's own nginx serves all requests. A client sends a request every 10 ms on a new
 connection, and a request fails after 0.5 s. The client also runs 20 downloads. For a power loss, the owner is
-disconnected from the switch. In the other cases its nginx keeps running.
+disconnected from the switch. In the other cases its nginx keeps running. An owner that is cut off from the clients is
+also disconnected, but keeps running and keeps the direct cable that Carousel's ring uses.
 
-Needs keepalived and nginx. A round takes about 100 s.
+Needs keepalived and nginx. A round takes about 120 s.
 """
 
 import argparse
@@ -39,8 +40,13 @@ def kill_all_processes(servers: TwoServers, owner: int) -> None:
     servers.kill_all_except(owner, "nginx")
 
 
-def cut_power(servers: TwoServers, owner: int) -> None:
+def cut_off(servers: TwoServers, owner: int) -> None:
     servers.ip(SWITCH, f"link set port{owner} nomaster")
+
+
+def cut_power(servers: TwoServers, owner: int) -> None:
+    servers.set_direct_cable(is_connected=False)
+    cut_off(servers, owner)
     kill_all_processes(servers, owner)
 
 
@@ -49,6 +55,7 @@ FAULTS: dict[str, tuple[str, Callable[[TwoServers, int], None]]] = {
     "kill": ("kill -9 of the main process", kill_main_process),
     "kill-all": ("kill -9 of all processes", kill_all_processes),
     "power": ("Power loss", cut_power),
+    "cut-off": ("Cut off from the clients", cut_off),
 }
 
 
@@ -76,8 +83,10 @@ def measure(servers: TwoServers, fault: Callable[[TwoServers, int], None], settl
         fault_time = time.monotonic()
         fault(servers, owner)
         result = json.loads(processes.output_of(client))
-    servers.daemons[owner].wait(TIMEOUT_SECONDS)
-    servers.start(owner)
+    if fault is not cut_off:
+        servers.daemons[owner].wait(TIMEOUT_SECONDS)
+        servers.start(owner)
+    servers.set_direct_cable(is_connected=True)
     servers.ip(SWITCH, f"link set port{owner} master br0")
     servers.await_owner()
 
