@@ -161,7 +161,7 @@ class SingletonIT {
     }
 
     @Test
-    void movesWithItsAddressAfterAPartitionAndACleanStop() throws Exception {
+    void movesWithItsAddressAfterAPartitionACleanStopAndAStandby() throws Exception {
         start(3, "");
         int first = awaitNewOwner(0);
         awaitOutput(after(first), "carousel:maglev", "standby");
@@ -174,7 +174,12 @@ class SingletonIT {
         awaitOutput(first, "carousel:sam --json", "\"owner\": " + second + ", \"fencing_token\": " + lastToken);
 
         assertEquals(0, ring.node(second).stop());
-        awaitNewOwner(second);
+        int third = awaitNewOwner(second);
+
+        int last = after(second) == third ? after(third) : after(second);
+        String output = ring.node(last).shell("carousel:cluster standby " + third);
+        assertTrue(output.contains("(id " + last + ")."), output);
+        assertEquals(last, awaitNewOwner(third));
     }
 
     @Test
