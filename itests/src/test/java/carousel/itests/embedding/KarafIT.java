@@ -143,9 +143,12 @@ class KarafIT {
     @Order(7)
     void uninstallsAndReinstallsFeatures() throws Exception {
         assertEquals("", karaf.shell("feature:uninstall carousel " + FURTHER_FEATURES));
-        String threads = karaf.shell("shell:threads --list");
-        assertContains("FelixStartLevel", threads);
-        assertFalse(threads.contains("carousel-"), threads);
+        // An idle thread of the shared executor exits only after a few seconds.
+        Await.untilAsserted("Carousel's threads have exited", Karaf.TIMEOUT, () -> {
+            String threads = karaf.shell("shell:threads --list");
+            assertContains("FelixStartLevel", threads);
+            assertFalse(threads.contains("carousel-"), threads);
+        });
         assertEquals("", karaf.shell("feature:install -r " + FURTHER_FEATURES));
         awaitToolsAndMetrics();
     }
