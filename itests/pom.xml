@@ -20,7 +20,7 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
     <!-- classes at once: they wait most of the time -->
-    <carousel.forks>4</carousel.forks>
+    <carousel.forks>3</carousel.forks>
     <!-- tags of the tests that a normal run takes, and of those among them that run alone -->
     <carousel.tests>essential</carousel.tests>
     <carousel.tests.alone>essential &amp; alone</carousel.tests.alone>
