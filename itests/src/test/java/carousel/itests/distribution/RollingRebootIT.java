@@ -43,7 +43,7 @@ class RollingRebootIT {
     private static final String CLIENT = "client";
     private static final String EVENTS = "root/events";
 
-    /** What the cluster may add to the time that the application itself needs to stop and to start. */
+    /** The longest interruption beyond the application's own stop and start time. */
     private static final long MAX_OVERHEAD_MILLIS = 1000;
 
     private static final String INSTALL = """

@@ -22,7 +22,7 @@ import org.osgi.framework.FrameworkUtil;
 final class InstalledFiles {
     private final Map<Path, Identity> atStart = new LinkedHashMap<>();
 
-    /** What tells one version of a file from another. The key is the device and the inode. */
+    /** Identifies one version of a file. The key is the device and the inode. */
     private static final class Identity {
         private final @Nullable Object key;
         private final long sizeBytes;

@@ -8,7 +8,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
 
-/** What a node has learnt from validating a change, for the coordinator to compare with the other nodes' findings. */
+/** One node's result of validating a change. The coordinator compares the results of all nodes. */
 public record Findings(List<ChangeEffect> effects, List<Rejection> rejections) implements ClusterCodec.Writer {
     public static final Findings NONE = new Findings(List.of(), List.of());
 

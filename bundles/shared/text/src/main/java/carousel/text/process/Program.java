@@ -44,7 +44,7 @@ public final class Program {
         }
     }
 
-    /** What a program that was run as a check says about the thing that it checks. */
+    /** The result of a program that was run as a check. */
     public enum Outcome {
         /** The program exited with status 0. */
         PASSED,

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the kernel's verifier reports about one program. It must stay reachable until the program is loaded. */
+/** The kernel verifier's report on one program. It must stay reachable until the program is loaded. */
 final class VerifierLog {
     /** Errors and statistics only. A trace would overflow any buffer, and Linux before 6.4 then loses the error. */
     private static final int STATISTICS = 4;

@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.firewall;
 
-/** What the node knows about the firewall's treatment of some packets, from best to worst. */
+/** The firewall's known treatment of some packets, from best to worst. */
 public enum Evidence {
     /** Nothing suggests that the firewall drops them. */
     NONE,

@@ -49,7 +49,7 @@ final class LinkWatch {
     private static final int MAX_WITNESSES = 24;
     private static final int MAX_RECENT_SENDERS = 32;
 
-    /** What the host knows about the network. */
+    /** The host's view of the network. */
     interface Surroundings {
         List<InetAddress> gateways() throws IOException;
 

@@ -38,7 +38,7 @@ final class VrrpTranslator {
         "promote_secondaries"
     };
 
-    /** What one server's instance contributes to the election. A server without the instance has the priority 0. */
+    /** One server's settings for the election. A server without the instance has the priority 0. */
     private record Candidate(int priority, boolean preempts, int delayMillis) {}
 
     private final Translation result;

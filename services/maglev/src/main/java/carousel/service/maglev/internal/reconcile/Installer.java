@@ -43,7 +43,7 @@ public final class Installer {
 
     private record Request(int nodeId, AgreedState agreed, MaglevSettings configuration) {}
 
-    /** What a forwarding state is built from; see {@link StateFactory#build}. */
+    /** The inputs of a forwarding state; see {@link StateFactory#build}. */
     private record Inputs(Request request, Set<String> dead, Set<String> standby) {}
 
     private record Desired(Inputs inputs, ForwardingState state, MaglevSettings configuration) {}
