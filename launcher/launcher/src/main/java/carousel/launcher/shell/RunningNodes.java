@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +16,7 @@ final class RunningNodes {
     /** The kernel's table of Unix sockets. The flags {@code 00010000} mark a listening socket. */
     static final Path SOCKETS = Path.of("/proc/net/unix");
 
-    private static final Pattern SHELL =
-            Pattern.compile("^\\S+: \\S+ \\S+ 00010000 \\S+ \\S+ +\\d+ (/.*)/shell\\.sock$", Pattern.MULTILINE);
+    private static final String SHELL_SOCKET = "/shell.sock";
 
     private static final String PACKAGE_HOME = "/usr/share/carousel";
     private static final Path COPIED_UNIT = Path.of("/etc/systemd/system/corosync.service");
@@ -46,12 +47,22 @@ final class RunningNodes {
 
     static List<Path> stateDirectories(Path sockets) throws IOException {
         String table = new String(Files.readAllBytes(sockets), StandardCharsets.UTF_8);
-        return SHELL.matcher(table)
-                .results()
-                .map(shell -> Path.of(shell.group(1)))
-                .distinct()
-                .sorted()
-                .toList();
+        Set<Path> directories = new TreeSet<>();
+        for (String row : table.split("\n", 0)) {
+            int path = row.indexOf(" /");
+            int end = row.length() - SHELL_SOCKET.length();
+            if (row.endsWith(SHELL_SOCKET) && path >= 0 && path + 1 < end && isListening(row.substring(0, path))) {
+                directories.add(Path.of(row.substring(path + 1, end)));
+            }
+        }
+        return List.copyOf(directories);
+    }
+
+    /** The columns are slot, references, protocol, flags, type, state and inode. An abstract name would add more. */
+    private static boolean isListening(String columns) {
+        List<String> fields = new ArrayList<>(List.of(columns.split(" ", 0)));
+        fields.removeAll(List.of(""));
+        return fields.size() == 7 && fields.get(3).equals("00010000");
     }
 
     /**

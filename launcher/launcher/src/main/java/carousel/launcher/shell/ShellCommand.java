@@ -1,6 +1,5 @@
 package carousel.launcher.shell;
 
-import carousel.launcher.Version;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -8,37 +7,19 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/** The {@code carousel-shell} command, a client for the shell of a running node. */
-@Command(
-        name = "carousel-shell",
-        description = "Connects to the shell of a running node. Without -e, runs interactively on a terminal,"
-                + " or reads commands from standard input.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {
-            "  0:the last command succeeded, or the interactive session ended",
-            "  1:the last command or the connection failed",
-            "  2:usage error",
-            "  3:no node is running",
-            "127:command not found",
-            "130:the command was interrupted",
-            "141:the output was closed"
-        })
-public final class ShellCommand implements Callable<Integer> {
+/**
+ * The {@code carousel-shell} command, a client for the shell of a running node.
+ *
+ * <p>Monitoring runs it every few seconds. The path of a non-interactive command therefore avoids lambdas, streams and
+ * regular expressions, whose first use costs as much as the start of the JVM.
+ */
+public final class ShellCommand {
     private static final int FAILED = 1;
     private static final int USAGE_ERROR = 2;
     private static final int NODE_ABSENT = 3;
@@ -50,48 +31,50 @@ public final class ShellCommand implements Callable<Integer> {
     /** The commands that adapt to a terminal. Commands that replace Corosync's tools always print the same output. */
     private static final Set<String> VIEWS = Set.of("ring", "links", "providers", "services", "watch");
 
-    @Option(
-            names = "--state",
-            paramLabel = "DIRECTORY",
-            description = "the node's state directory; needed only if several nodes run on this machine")
-    private @Nullable Path state;
-
-    @Option(names = "-e", paramLabel = "COMMAND", description = "run this command line and exit with its status")
-    private @Nullable String line;
-
-    @Option(
-            names = "--tool",
-            paramLabel = "NAME",
-            description = "run a shell command, such as cmapctl, as a standalone tool with the arguments after --")
-    private @Nullable String tool;
-
-    @Parameters(paramLabel = "ARGUMENTS", description = "the tool's options and arguments, after --")
-    private List<String> arguments = new ArrayList<>();
-
-    @Option(names = "--interactive", hidden = true, description = "standard input and output are a terminal")
-    private boolean interactive;
-
-    @Option(names = "--unlisted", hidden = true, description = "the tool is a typing error, unless a node provides it")
-    private boolean isUnlisted;
+    private final @Nullable Path state;
+    private final @Nullable String line;
+    private final @Nullable String tool;
+    private final List<String> arguments;
+    private final boolean interactive;
+    private final boolean isUnlisted;
 
     private boolean wasConnected;
 
     private final OutputStream output = new StandardOutput();
 
-    private ShellCommand() {}
+    ShellCommand(ShellRequest request) {
+        state = request.state();
+        line = request.line();
+        tool = request.tool();
+        arguments = request.arguments();
+        interactive = request.interactive();
+        isUnlisted = request.isUnlisted();
+    }
 
     /** Runs the client and exits with the status of the last command. */
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new ShellCommand()).execute(arguments));
+        ShellRequest usual = ShellRequest.ofUsualForm(List.of(arguments));
+        System.exit(usual == null ? ShellOptions.execute(arguments) : new ShellCommand(usual).call());
     }
 
-    @Override
-    public Integer call() {
-        if (tool != null && !tool.matches("[A-Za-z_][\\w:.-]*")) {
+    /** Returns the exit status. */
+    int call() {
+        if (tool != null && !isCommandName(tool)) {
             return unknownTool();
         }
         int status = run();
         return isUnlisted && (!wasConnected || status == NOT_FOUND) ? unknownTool() : status;
+    }
+
+    private static boolean isCommandName(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            boolean isLetter = c == '_' || (c < 128 && Character.isLetter(c));
+            if (!isLetter && (i == 0 || "0123456789:.-".indexOf(c) < 0)) {
+                return false;
+            }
+        }
+        return !name.isEmpty();
     }
 
     private int unknownTool() {
@@ -120,7 +103,9 @@ public final class ShellCommand implements Callable<Integer> {
         try (ShellConnection connection = ShellConnection.open(directory)) {
             wasConnected = true;
             // Other tools save the exchange, and the interactive shell prompts with its line editor.
-            if (tool == null ? line != null || !interactive : tool.matches("(carousel:)?cluster")) {
+            if (tool == null
+                    ? line != null || !interactive
+                    : tool.equals("cluster") || tool.equals("carousel:cluster")) {
                 connection.offer(new Dialogue(interactive ? Dialogue::readStandardInput : null, System.getenv()));
             }
             if (tool != null) {

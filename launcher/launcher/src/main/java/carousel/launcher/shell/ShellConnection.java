@@ -25,8 +25,9 @@ public final class ShellConnection implements AutoCloseable {
     private ShellConnection(SocketChannel channel) throws IOException {
         this.channel = channel;
         ShellFrame hello = receive();
-        List<String> lines = hello.text().lines().toList();
-        if (hello.type() != ShellFrame.HELLO || lines.isEmpty()) {
+        String text = hello.text();
+        List<String> lines = List.of(text.split("\n", 0));
+        if (hello.type() != ShellFrame.HELLO || text.isBlank()) {
             throw new IOException("the server on this socket is not a Carousel shell");
         }
         this.version = lines.get(0);

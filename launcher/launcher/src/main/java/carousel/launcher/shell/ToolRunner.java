@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,8 +62,11 @@ final class ToolRunner {
 
     /** Builds the call. SCOPE makes a node of an earlier release also prefer carousel:config to scr:config. */
     static String command(String tool, List<String> arguments) {
-        return "SCOPE='carousel:*'; " + tool + " "
-                + arguments.stream().map(ToolRunner::quoted).collect(Collectors.joining(" "));
+        StringJoiner words = new StringJoiner(" ");
+        for (String argument : arguments) {
+            words.add(quoted(argument));
+        }
+        return "SCOPE='carousel:*'; " + tool + " " + words;
     }
 
     private static String quoted(String argument) {
