@@ -33,8 +33,10 @@ final class Remedies {
     }
 
     private static String rules(String ufw, InetAddress address, String firewalld, String iptables, String nftables) {
-        return "ufw: \"" + ufw + "\". firewalld: \"firewall-cmd --permanent --new-policy carousel; firewall-cmd"
-                + " --permanent --policy carousel --add-ingress-zone ANY --add-egress-zone ANY --add-rich-rule 'rule"
+        // firewall-cmd accepts only one kind of change in a call.
+        String policy = "; firewall-cmd --permanent --policy carousel ";
+        return "ufw: \"" + ufw + "\". firewalld: \"firewall-cmd --permanent --new-policy carousel" + policy
+                + "--add-ingress-zone ANY" + policy + "--add-egress-zone ANY" + policy + "--add-rich-rule 'rule"
                 + " family=" + version(address) + " " + firewalld + " accept'; firewall-cmd --reload\". Docker: \""
                 + (address instanceof Inet4Address ? "iptables" : "ip6tables") + " -I DOCKER-USER " + iptables
                 + " -j ACCEPT\". nftables: \"" + nftables + " accept\" in each forward chain.";
