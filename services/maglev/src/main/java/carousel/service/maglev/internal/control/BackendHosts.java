@@ -26,8 +26,11 @@ final class BackendHosts {
         byNodeId.forEach((nodeId, addresses) -> reported.put(nodeId, new HashSet<>(addresses)));
     }
 
-    void setStandby(Set<Integer> nodeIds, List<NodeConfiguration> nodelist) {
+    void setStandby(Set<Integer> nodeIds) {
         standbyNodeIds = nodeIds;
+    }
+
+    void setNodes(List<NodeConfiguration> nodelist) {
         nodes = nodelist;
     }
 

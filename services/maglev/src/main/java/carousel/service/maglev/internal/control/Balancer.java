@@ -87,6 +87,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private final Installer installer;
     private final HealthMonitor health;
     private final BackendHosts hosts = new BackendHosts();
+    private final DrainDelay drainDelay;
     private final Elector elector;
     private final SlowStartTimers slowStartTimers;
     private final StartupGate startupGate;
@@ -131,6 +132,10 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         this.installer = installer;
         health = new HealthMonitor(nodeId, loop, prober, this::report, installer::setFindings);
         elector = new Elector(nodeId, loop, isQuorate, bid -> send(BalancerMessages.encode(bid)), floatingHost);
+        drainDelay = new DrainDelay(loop, draining -> {
+            hosts.setStandby(draining);
+            updatePlacement();
+        });
         pendingChanges = new PendingChanges(loop);
         slowStartTimers = new SlowStartTimers(loop, this::step);
         startupGate = new StartupGate(nodeId, loop, installer);
@@ -351,6 +356,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         proposalDiscarded();
         health.apply(current.configuration());
         elector.configure(current.configuration().floating());
+        drainDelay.configure(current.configuration().floating());
         slowStartTimers.apply(now, current.configuration());
         startupGate.apply(now, current.configuration());
         pendingChanges.agreed(now);
@@ -381,8 +387,8 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
 
     /** Drains the backends on the hosts of these nodes. */
     void setStandby(Set<Integer> nodeIds, List<NodeConfiguration> nodelist) {
-        hosts.setStandby(nodeIds, nodelist);
-        updatePlacement();
+        hosts.setNodes(nodelist);
+        drainDelay.setStandby(nodeIds);
     }
 
     private void updatePlacement() {
@@ -430,6 +436,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         stateTimeout.cancel();
         stateForObservers.cancel();
         elector.stop();
+        drainDelay.stop();
         health.stop();
         slowStartTimers.stop();
         startupGate.stop();

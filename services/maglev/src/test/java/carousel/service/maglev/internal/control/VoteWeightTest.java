@@ -159,4 +159,20 @@ class VoteWeightTest {
         cluster.node(1).balancer.setStandby(Set.of(3), nodelist);
         assertOnAllNodes(UP, UP, DRAINING);
     }
+
+    @Test
+    void drainWaitsUntilTheNewOwnerOfABalancedAddressHasSeenTheFlows() {
+        start(2, FIRST, SECOND);
+        cluster.node(1).set("floating.web.priority.2", "200");
+        settle();
+        cluster.nodes.values().forEach(node -> node.balancer.setStandby(Set.of(2), List.of()));
+        cluster.loop.advanceMillis(2_900);
+        assertEquals(List.of(UP, UP), states(1));
+        cluster.node(1).balancer.setStandby(Set.of(2), List.of());
+        cluster.loop.advanceMillis(200);
+        assertEquals(List.of(UP, DRAINING), states(1));
+        cluster.node(1).balancer.setStandby(Set.of(), List.of());
+        cluster.loop.advanceMillis(1);
+        assertEquals(List.of(UP, UP), states(1));
+    }
 }
