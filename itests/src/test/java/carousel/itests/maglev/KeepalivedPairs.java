@@ -88,8 +88,7 @@ final class KeepalivedPairs {
         Files.writeString(file(2, "conf"), second);
         // Without preemption, keepalived's first owner is the server that starts first.
         startKeepalived(1);
-        Path distribution = Files.createDirectory(directory.resolve("distribution"));
-        NodeProcess.unpack(Path.of(System.getProperty("full.archive")), distribution);
+        Path distribution = Path.of(System.getProperty("full.dir"));
         Path imported = directory.resolve("maglev.conf");
         MaglevLab.run(List.of(
                 "sh",

@@ -33,7 +33,7 @@ final class MaglevLab {
 
     private final Path directory;
     private final Wrapper wrapper;
-    private final Path distribution;
+    private final Path distribution = Path.of(System.getProperty("full.dir"));
     private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
     private final Map<Integer, Process> backends = new TreeMap<>();
 
@@ -51,7 +51,6 @@ final class MaglevLab {
     MaglevLab(Path directory, Wrapper wrapper) {
         this.directory = directory;
         this.wrapper = wrapper;
-        distribution = directory.resolve("distribution");
     }
 
     /** Returns why the lab cannot run on this machine, or an empty result if it can. */
@@ -78,8 +77,6 @@ final class MaglevLab {
 
     /** Starts balancers from 1 on, and waits until all of them balance. */
     void start(Path configuration, int balancers) throws IOException, InterruptedException {
-        Files.createDirectory(distribution);
-        NodeProcess.unpack(Path.of(System.getProperty("full.archive")), distribution);
         int[] numbers = IntStream.rangeClosed(1, balancers).toArray();
         script("up", numbers);
         compileBackend();

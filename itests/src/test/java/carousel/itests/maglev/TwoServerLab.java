@@ -74,8 +74,7 @@ final class TwoServerLab {
                                 .replace("totem {", "totem {\nkeyfile: " + keyFile)
                                 .replace("to_syslog", "to_stderr")
                         + furtherSections);
-        Path distribution = Files.createDirectory(directory.resolve("distribution"));
-        NodeProcess.unpack(Path.of(System.getProperty("full.archive")), distribution);
+        Path distribution = Path.of(System.getProperty("full.dir"));
         String setting = tutorial("sysctl -w").lines().findFirst().orElseThrow();
         for (int number = 1; number <= 2; number++) {
             String host = "server" + number;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
-import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.io.IOException;
@@ -92,8 +91,7 @@ class SingletonIT {
         Files.writeString(directory.resolve("program"), PROGRAM);
         Files.setPosixFilePermissions(
                 Files.createFile(directory.resolve("starts")), PosixFilePermissions.fromString("rw-rw-rw-"));
-        Path distribution = Files.createDirectory(directory.resolve("distribution"));
-        NodeProcess.unpack(Path.of(System.getProperty("full.archive")), distribution);
+        Path distribution = Path.of(System.getProperty("full.dir"));
         ring = NamespaceRing.started(distribution, directory, daemons, size - daemons, (nodes, id) -> {
             Path file = nodes.configuration(id);
             Files.writeString(file, Files.readString(file).replace("quorum {", "quorum {\n" + quorumKeys));
