@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Soak;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -305,6 +306,78 @@ class FloatingAddressIT {
 
     @Test
     @Order(5)
+    void standbyMovesAllAddressesAndDrainsTheBackend() throws Exception {
+        set("check.web.timeout_ms", "20000");
+        awaitBothReady();
+        awaitServedBy(PLAIN.get(0), 1);
+        lab.node(1).shell("carousel:cluster standby");
+        awaitOwner("web", 2);
+        lab.node(1).shell("carousel:cluster unstandby");
+        awaitBothReady();
+        awaitServedBy(PLAIN.get(0), 1);
+        try (Downloads downloads = new Downloads(WEB)) {
+            downloads.assertContinue();
+            lab.node(2).shell("carousel:cluster standby server1");
+            awaitNoPlainAddress(1);
+            awaitServedBy(PLAIN.get(0), 2);
+            awaitStatus(1, "web +192.0.2.10 +server2 +100 +maintenance");
+            awaitStatus(2, "192.0.2.1 +draining \\(standby\\)");
+            String requests = "for i in $(seq 24); do curl -sS --noproxy '*' -m 30 http://" + WEB + "; done";
+            await(
+                    "new connections avoid server1",
+                    () -> assertEquals("server2\n".repeat(24), MaglevLab.run("client", "sh", "-ec", requests)));
+            downloads.assertComplete();
+        }
+        lab.node(1).shell("carousel:cluster unstandby");
+        awaitServedBy(PLAIN.get(0), 1);
+        awaitBothReady();
+    }
+
+    /** The ring uses IPv4, so it does not notice the fault. */
+    @Soak.Slice3
+    @Test
+    @Order(6)
+    void ownerThatIsCutOffFromIpv6ClientsGivesUpItsAddress() throws Exception {
+        MaglevLab.run("client", "ip", "address", "add", "2001:db8::fe/64", "dev", "eth0", "nodad");
+        for (String host : List.of("server1", "server2")) {
+            MaglevLab.run(host, "ip", "-6", "route", "add", "default", "via", "2001:db8::fe");
+        }
+        set("floating.only6.addr", "2001:db8::60");
+        set("floating.only6.priority.1", "200");
+        set("floating.only6.preempt", "yes");
+        awaitServedBy("2001:db8::60", 1);
+        filterInSwitch("iifname server1 ether type ip6 drop; oifname server1 ether type ip6 drop");
+        awaitStatus(1, "eth0 IPv6: This node is cut off from the network on eth0");
+        awaitServedBy("2001:db8::60", 2);
+        filterInSwitch("");
+        awaitServedBy("2001:db8::60", 1);
+    }
+
+    @Soak.Slice3
+    @Test
+    @Order(7)
+    void twoOwnersAreReportedAsAConflict() throws Exception {
+        filterInSwitch("udp dport 5405 drop");
+        awaitStatus(1, "192.0.2.20: Conflict: the address has two owners, this node and server2");
+        awaitStatus(2, "192.0.2.20: Conflict: the address has two owners, this node and server1");
+        filterInSwitch("");
+        awaitNoPlainAddress(2);
+        awaitServedBy(PLAIN.get(0), 1);
+        await(
+                "the conflict is over",
+                () -> assertFalse(lab.node(1).shell("carousel:maglev").contains("Conflict")));
+    }
+
+    private static void filterInSwitch(String rules) throws IOException, InterruptedException {
+        MaglevLab.run(
+                "switch",
+                "nft",
+                "flush ruleset; table bridge faults { chain frames { type filter hook forward priority 0; " + rules
+                        + "; }; }");
+    }
+
+    @Test
+    @Order(8)
     void downloadsContinueThroughCleanStopAndKillOfOwner() throws Exception {
         // The state of the backends must not depend on the load of the test machine.
         set("check.web.timeout_ms", "20000");

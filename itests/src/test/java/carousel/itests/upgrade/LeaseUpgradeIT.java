@@ -1,5 +1,7 @@
 package carousel.itests.upgrade;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.CorosyncCluster;
@@ -66,6 +68,7 @@ class LeaseUpgradeIT {
     void leaseBeginsWithTheLastUpgradeAndEndsWithTheFirstRollback() throws Exception {
         replace(1, cluster::upgrade);
         awaitGuarantee("timeouts", 1);
+        assertStandbyNamesTheOlderNodes();
         isolateNodeTwo();
         replace(2, cluster::upgrade);
         awaitGuarantee("timeouts", 1, 2);
@@ -79,6 +82,12 @@ class LeaseUpgradeIT {
         awaitGuarantee("timeouts", 3);
         replace(3, cluster::rollBack);
         cluster.stopAll();
+    }
+
+    private void assertStandbyNamesTheOlderNodes() {
+        String error = assertThrows(IOException.class, () -> cluster.node(1).shell("cluster standby"))
+                .getMessage();
+        assertTrue(error.contains(": node2, node3.") && error.contains("older release"), error);
     }
 
     private interface Replacement {
