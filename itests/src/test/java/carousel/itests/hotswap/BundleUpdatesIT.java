@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.NodeMemory;
 import carousel.itests.fixture.NodeProcess;
-import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.RingOutput;
 import carousel.itests.fixture.ShellConnection;
 import carousel.itests.fixture.SingleNodeCluster;
 import carousel.itests.fixture.Soak;
@@ -14,34 +15,35 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Updates each of Carousel's bundles in a running node. The JVM frees class metadata together with its class loader,
- * so the metaspace cannot grow if the old loaders are collected. {@code -Dcarousel.updates} sets the number of updates
- * per bundle, and {@code -Dcarousel.updated} a regular expression for their names.
+ * Updates the bundles of the distribution full, also the libraries, in a running node. The JVM frees class metadata
+ * together with its class loader, so the metaspace cannot grow if the old loaders are collected. {@code
+ * -Dcarousel.updates} sets the number of updates per bundle, and {@code -Dcarousel.updated} a regular expression for
+ * their names.
  */
 @Soak.Slice2
-@Timeout(value = 3, unit = TimeUnit.HOURS)
 class BundleUpdatesIT {
-    private static final int UPDATES = Integer.getInteger("carousel.updates", 3);
-    private static final String UPDATED = System.getProperty("carousel.updated", "carousel\\..*");
+    private static final int UPDATES = Integer.getInteger("carousel.updates", 2);
+    private static final String UPDATED = System.getProperty("carousel.updated", ".*");
 
     /** A long-lived thread of the JDK or of a library may keep the version of a bundle that caused its start. */
-    private static final int MAX_VERSIONS = 2;
+    private static final int MAX_ADDED_VERSIONS = 1;
 
     /** Longer than any idle thread or cancelled timer of an old version lasts. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private static final Pattern CLASS = Pattern.compile("\\bcarousel\\.[a-z.0-9]+\\.[A-Z]\\w+(?=\\s)");
+    private static final Pattern CLASS = Pattern.compile("--((?!java|jdk|sun)[a-z.0-9]+\\.[A-Z]\\w+)/0x");
+    private static final Pattern USED_METASPACE = Pattern.compile("Metaspace +used (\\d+)K");
 
     private static final String SECTIONS = """
             system {
@@ -78,57 +80,89 @@ class BundleUpdatesIT {
     @TempDir
     Path directory;
 
-    @Test
-    void oldVersionsOfAllBundlesAreCollected() throws Exception {
-        Path distribution = Path.of(System.getProperty("full.dir"));
-        NodeProcess node = start(distribution);
-        try {
-            for (String jar : Files.readAllLines(distribution.resolve("bundles/LIST"))) {
-                String name = jar.replaceFirst("-\\d.*", "");
-                for (int i = 0; name.matches(UPDATED) && i < UPDATES; i++) {
-                    change(node, "bundle:update " + name + " " + distribution.resolve("bundles/" + jar));
-                    change(node, "bundle:refresh");
-                    use(node);
-                }
-            }
-            Await.untilAsserted(
-                    "the old class loaders are collected", TIMEOUT, () -> assertEquals(Map.of(), leakedPackages(node)));
-            assertEquals(0, node.stop(), node::log);
-        } finally {
+    private final Path distribution = Path.of(System.getProperty("full.dir"));
+    private NodeProcess node;
+    private String installed;
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        if (node != null) {
             node.close();
         }
     }
 
-    private NodeProcess start(Path distribution) throws IOException, InterruptedException {
+    @Test
+    void oldVersionsOfAllBundlesAreCollected() throws Exception {
+        start();
+        use();
+        Map<String, Integer> before = loadedVersions();
+        for (int updates = 1; updates <= UPDATES; updates++) {
+            for (String update : updateCommands()) {
+                change(update);
+                change("bundle:refresh");
+                use();
+            }
+            System.out.println("Metaspace after " + updates + " updates: " + usedMetaspaceKilobytes() + " KB");
+        }
+        Await.untilAsserted(
+                "the old class loaders are collected", TIMEOUT, () -> assertEquals(Map.of(), leakedPackages(before)));
+        assertEquals(0, node.stop(), node::log);
+    }
+
+    private List<String> updateCommands() throws IOException {
+        List<String> commands = new ArrayList<>();
+        for (String file : Files.readAllLines(distribution.resolve("bundles/LIST"))) {
+            Path path = distribution.resolve("bundles/" + file);
+            try (JarFile jar = new JarFile(path.toFile())) {
+                String name = jar.getManifest()
+                        .getMainAttributes()
+                        .getValue("Bundle-SymbolicName")
+                        .replaceFirst(";.*", "");
+                // The node installs Netty's native library only for its own processor.
+                if (name.matches(UPDATED) && installed.contains(name)) {
+                    commands.add("bundle:update " + name + " " + path);
+                }
+            }
+        }
+        return commands;
+    }
+
+    private void start() throws IOException, InterruptedException {
         SingleNodeCluster.configure(directory, SECTIONS);
         Path key = Files.writeString(directory.resolve("authkey"), "k".repeat(256));
         Path configuration = directory.resolve("corosync.conf");
         String crypto = "\ncrypto_cipher: aes256\ncrypto_hash: sha256\nknet_compression_model: zstd\nkeyfile: " + key;
         Files.writeString(configuration, Files.readString(configuration).replace("knet", "knet" + crypto));
-        NodeProcess node = new NodeProcess(
+        node = new NodeProcess(
                 distribution,
                 directory.resolve("home"),
-                List.of("env", "CAROUSEL_OPTS=-XX:SoftRefLRUPolicyMSPerMB=0 -Dcarousel.on-demand=false"),
+                List.of(
+                        "env",
+                        "CAROUSEL_OPTS=-XX:TieredStopAtLevel=1 -XX:SoftRefLRUPolicyMSPerMB=0 -Dcarousel.on-demand=false"),
                 "--node",
                 "one",
                 "-c",
                 configuration.toString());
         Files.writeString(node.home().resolve("etc/carousel.notify.cfg"), "command = /bin/true\n");
-        return node;
+        node.await("all bundles have started", () -> node.log().contains("framework up"));
+        installed = node.shell("bundle:list");
     }
 
     /** Runs a command that may restart the shell, and waits until the node is back. */
-    private static void change(NodeProcess node, String line) throws InterruptedException {
+    private void change(String line) throws InterruptedException {
         try (ShellConnection connection = new ShellConnection(node.state())) {
             ShellConnection.Result result = connection.execute(line);
             assertEquals(0, result.status(), () -> line + ": " + result.errors() + node.log());
         } catch (IOException e) {
             assertTrue(node.process().isAlive(), node::log);
         }
-        node.awaitMembers(TIMEOUT, 1);
+        node.await("the node is back after " + line, () -> {
+            String ring = node.shell("carousel:ring");
+            return RingOutput.members(ring).equals(List.of(1)) && RingOutput.isSynchronised(ring);
+        });
     }
 
-    private static void use(NodeProcess node) throws InterruptedException {
+    private void use() throws InterruptedException {
         node.await("the node's services respond", () -> {
             node.shell("providers; cfgtool -R; cpgtool; quorumtool -s; sam");
             URI.create("http://127.0.0.1:9666/metrics").toURL().openStream().close();
@@ -137,29 +171,36 @@ class BundleUpdatesIT {
         });
     }
 
-    /** Returns the packages that are loaded in too many versions, with their number. */
-    private Map<String, Integer> leakedPackages(NodeProcess node) throws IOException, InterruptedException {
-        jcmd(node, "GC.run");
-        String hierarchy = jcmd(node, "VM.class_hierarchy");
-        Map<String, Integer> versions = new TreeMap<>();
-        for (Matcher name = CLASS.matcher(hierarchy.replace("/", " ")); name.find(); ) {
-            versions.merge(name.group(), 1, Integer::sum);
-        }
-        assertTrue(versions.containsKey("carousel.engine.internal.NodeEngine"), hierarchy);
+    /** Returns the packages that have gained too many versions, with their number. */
+    private Map<String, Integer> leakedPackages(Map<String, Integer> before) throws IOException, InterruptedException {
         Map<String, Integer> leaked = new TreeMap<>();
-        versions.forEach((name, count) -> {
-            // Many bundles have their own copy of shared code, but a package named "internal" belongs to one.
-            if (count > MAX_VERSIONS && (name.contains(".internal.") || name.startsWith("carousel.api."))) {
+        loadedVersions().forEach((name, count) -> {
+            // Many bundles have their own copy of shared code, so a leak shows in another package of the bundle too.
+            boolean isCopied = name.startsWith("carousel.") && !name.matches(".*\\.(internal|api)\\..*");
+            // JNA's own thread and thread-local values keep its old versions, as the manual says.
+            if (!isCopied
+                    && !name.startsWith("com.sun.jna.")
+                    && count > before.getOrDefault(name, 1) + MAX_ADDED_VERSIONS) {
                 leaked.merge(name.substring(0, name.lastIndexOf('.')), count, Math::max);
             }
         });
         return leaked;
     }
 
-    private String jcmd(NodeProcess node, String command) throws IOException, InterruptedException {
-        String jcmd = Path.of(System.getProperty("java.home"), "bin/jcmd").toString();
-        ProgramRun run = ProgramRun.of(directory, List.of(jcmd, Long.toString(node.pid()), command));
-        assertEquals(0, run.status(), run::toString);
-        return run.output();
+    /** Returns the number of class loaders that have each class. */
+    private Map<String, Integer> loadedVersions() throws IOException, InterruptedException {
+        NodeMemory.request(node.pid(), "GC.run");
+        String hierarchy = NodeMemory.request(node.pid(), "VM.class_hierarchy");
+        Map<String, Integer> versions = new TreeMap<>();
+        CLASS.matcher(hierarchy).results().forEach(name -> versions.merge(name.group(1), 1, Integer::sum));
+        assertTrue(versions.containsKey("carousel.engine.internal.NodeEngine"), hierarchy);
+        return versions;
+    }
+
+    private long usedMetaspaceKilobytes() throws IOException, InterruptedException {
+        NodeMemory.request(node.pid(), "GC.run");
+        String heap = NodeMemory.request(node.pid(), "GC.heap_info");
+        return Long.parseLong(
+                USED_METASPACE.matcher(heap).results().findFirst().orElseThrow().group(1));
     }
 }

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
@@ -55,30 +57,39 @@ public final class NativeBindings {
 
     /** Watches for bundles that are updated, refreshed or uninstalled. */
     public static void watch(BundleContext system) {
+        // JNA may be updated together with the bundle, so its class is looked up while the bundle is still wired to it.
+        Map<Bundle, Class<?>> stoppedUsers = new ConcurrentHashMap<>();
         system.addBundleListener((SynchronousBundleListener) event -> {
-            boolean isRunning = system.getBundle().getState() == Bundle.ACTIVE;
-            if (isRunning && event.getType() == BundleEvent.UNRESOLVED) {
-                unresolved(system, event.getBundle());
+            Bundle bundle = event.getBundle();
+            boolean isRelevant = event.getType() == BundleEvent.STOPPED || event.getType() == BundleEvent.UNRESOLVED;
+            if (!isRelevant || system.getBundle().getState() != Bundle.ACTIVE || !usesJna(bundle)) {
+                return;
+            }
+            try {
+                if (event.getType() == BundleEvent.STOPPED) {
+                    Class<?> jna = bundle.loadClass(JNA + ".Native");
+                    // This loads the types of all signatures, which a stale class loader could no longer do.
+                    var unused = jna.getMethods();
+                    stoppedUsers.put(bundle, jna);
+                } else {
+                    unbindLater(stoppedUsers.remove(bundle), bundle);
+                }
+            } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+                warn(bundle, e);
             }
         });
     }
 
-    private static void unresolved(BundleContext system, Bundle bundle) {
-        String imports = String.valueOf(bundle.getHeaders("").get("Import-Package"));
-        if (!String.valueOf(bundle.getSymbolicName()).startsWith("carousel.") || !imports.contains(JNA)) {
-            return;
-        }
-        try {
-            for (Bundle library : system.getBundles()) {
-                if (JNA.equals(library.getSymbolicName()) && library.getState() != Bundle.INSTALLED) {
-                    Class<?> jna = library.loadClass(JNA + ".Native");
-                    for (List<Class<?>> classes : boundClasses(jna, bundle).values()) {
-                        LATER.execute(new NativeBindings(jna, bundle, classes)::check);
-                    }
-                }
+    private static boolean usesJna(Bundle bundle) {
+        return String.valueOf(bundle.getSymbolicName()).startsWith("carousel.")
+                && String.valueOf(bundle.getHeaders("").get("Import-Package")).contains(JNA);
+    }
+
+    private static void unbindLater(@Nullable Class<?> jna, Bundle bundle) throws ReflectiveOperationException {
+        if (jna != null) {
+            for (List<Class<?>> classes : boundClasses(jna, bundle).values()) {
+                LATER.execute(new NativeBindings(jna, bundle, classes)::check);
             }
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-            warn(bundle, e);
         }
     }
 

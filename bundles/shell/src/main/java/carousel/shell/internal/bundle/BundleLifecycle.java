@@ -13,10 +13,12 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
@@ -127,6 +129,12 @@ public record BundleLifecycle(Bundles bundles, Services services) {
             Examples:
               bundle:refresh com.example.orders""";
 
+    private static final String GOGO = "org.apache.felix.gogo.runtime";
+    private static final String SCR = "org.apache.felix.scr";
+
+    /** The shell does not work between an update of these bundles and their refresh, so a user cannot request it. */
+    private static final Set<String> SHELL_RUNTIMES = Set.of(GOGO, SCR);
+
     private interface Change {
         void apply(Bundle bundle) throws BundleException, IOException;
     }
@@ -228,7 +236,22 @@ public record BundleLifecycle(Bundles bundles, Services services) {
             if (wasActive && bundle.getState() != Bundle.ACTIVE) {
                 startNow(bundle, 0); // The framework may report a failed restart only as an event.
             }
+            if (SHELL_RUNTIMES.contains(String.valueOf(bundle.getSymbolicName()))) {
+                bundles.wiring().refreshBundles(withShellRuntime(List.of(bundle)));
+            }
         });
+    }
+
+    /** Adds Gogo to a refresh that reaches SCR, because Gogo would keep the converter of SCR's old version forever. */
+    private Collection<Bundle> withShellRuntime(Collection<Bundle> selected) {
+        List<Bundle> all = new ArrayList<>(selected);
+        if (bundles.wiring().getDependencyClosure(selected).stream()
+                .anyMatch(bundle -> SCR.equals(bundle.getSymbolicName()))) {
+            Stream.of(bundles.context().getBundles())
+                    .filter(bundle -> GOGO.equals(bundle.getSymbolicName()))
+                    .forEach(all::add);
+        }
+        return all;
     }
 
     private void resolve(Bundle bundle) throws BundleException {
@@ -239,7 +262,8 @@ public record BundleLifecycle(Bundles bundles, Services services) {
 
     private @Nullable Object refresh(Invocation call) throws CommandFailure, InterruptedException {
         FrameworkWiring wiring = bundles.wiring();
-        Collection<Bundle> selected = call.operands().isEmpty() ? wiring.getRemovalPendingBundles() : named(call);
+        Collection<Bundle> selected =
+                withShellRuntime(call.operands().isEmpty() ? wiring.getRemovalPendingBundles() : named(call));
         List<Bundle> active = wiring.getDependencyClosure(selected).stream()
                 .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
                 .toList();
