@@ -72,6 +72,8 @@ final class NodeLifecycle implements NodeEngine.Owner {
     /** Provides the udp and udpu transports; null if no bundle offers them. */
     volatile @Nullable ServiceReference<DirectLinksFactory> directLinks;
 
+    private volatile boolean hasBeenReady;
+
     private final TotemFactory totem;
     private final ConfigurationReader reader;
     private final ProcessEnvironment environment;
@@ -278,13 +280,22 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     /** Attaches a service to the node. If the node does not exist yet, the service is attached when it is created. */
     void attach(ClusterService service) {
-        onLoop(() -> {
-            services.add(service);
-            NodeEngine running = node;
-            if (running != null) {
-                running.attach(service);
+        CountDownLatch done = new CountDownLatch(1);
+        boolean accepted = loop.tryExecute(() -> {
+            try {
+                services.add(service);
+                NodeEngine running = node;
+                if (running != null) {
+                    running.attach(service);
+                }
+            } finally {
+                done.countDown();
             }
         });
+        // The service's component publishes its API next. While the node is ready, other components use that at once.
+        if (accepted && hasBeenReady) {
+            LoopWait.await(loop, done, "Service " + service.name() + " was not loaded");
+        }
     }
 
     /** Detaches a service and waits until the node no longer uses it. */
@@ -362,6 +373,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
      * service listeners synchronously and they may block.
      */
     private void ready() {
+        hasBeenReady = true;
         Futures.logFailure(
                 CompletableFuture.runAsync(registration::publishReady, ThreadPools.shared()),
                 LOG,

@@ -55,11 +55,12 @@ public final class MetricsComponent {
                 MetricsSettings.of(properties, problem -> LOG.error("etc/carousel.metrics.cfg: {}.", problem));
         List<MultiCollector> collectors =
                 collectors(node, health, cmap, () -> quorum, () -> votequorum, this::satelliteOverview);
-        exporters = HttpExporter.startAll(collectors, new ReadinessCheck(node, () -> quorum), settings);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
                 ? new StatisticsBeans(cmap, ManagementFactory.getPlatformMBeanServer(), name == null ? "" : name)
                 : null;
+        // This comes last, because a failed activation would leave the ports open.
+        exporters = HttpExporter.startAll(collectors, new ReadinessCheck(node, () -> quorum), settings);
     }
 
     private @Nullable SatelliteOverview satelliteOverview() {
