@@ -1,6 +1,6 @@
 package carousel.embedded;
 
-import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.framework.BundleEvent;
@@ -25,8 +25,8 @@ final class NettyPreload implements SynchronousBundleListener {
             "io.netty.channel.DefaultChannelPipeline",
             "io.netty.channel.ChannelOutboundBuffer");
 
-    private static final CompletableFuture<Void> DONE =
-            CompletableFuture.runAsync(NettyPreload::load, task -> DaemonThreads.start("carousel-preload", task));
+    private static final CompletableFuture<Void> DONE = CompletableFuture.runAsync(
+            NettyPreload::load, task -> ThreadPools.startWhenPossible("carousel-preload", task));
 
     /**
      * Checks Netty's version first, because a bundle would report a missing class only in the log.

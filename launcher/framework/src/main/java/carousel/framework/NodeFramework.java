@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -248,10 +249,41 @@ public final class NodeFramework {
             framework.stop();
         } catch (BundleException e) {
             throw new IllegalStateException("The framework of " + identity + " failed to stop: " + e.getMessage(), e);
+        } catch (OutOfMemoryError e) {
+            stopBundlesWithoutNewThread();
+            return;
         }
         if (framework.waitForStop(STOP_TIMEOUT_MILLIS).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
-            throw new IllegalStateException(
-                    "The bundles of " + identity + " did not stop within " + STOP_TIMEOUT_MILLIS + " ms.");
+            throw notStopped();
         }
+    }
+
+    /** The framework needs a new thread to stop, but not to change its start level. */
+    private void stopBundlesWithoutNewThread() throws InterruptedException {
+        CountDownLatch stopped = new CountDownLatch(1);
+        framework.adapt(FrameworkStartLevel.class).setStartLevel(1, event -> stopped.countDown());
+        boolean hasStopped = stopped.await(STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        retryStopLater();
+        if (!hasStopped) {
+            throw notStopped();
+        }
+    }
+
+    /** The framework's own threads keep the JVM alive until it has stopped. */
+    private void retryStopLater() {
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run).execute(() -> {
+            try {
+                framework.stop();
+            } catch (BundleException e) {
+                errors.add("The framework failed to stop: " + e.getMessage());
+            } catch (OutOfMemoryError e) {
+                retryStopLater();
+            }
+        });
+    }
+
+    private IllegalStateException notStopped() {
+        return new IllegalStateException(
+                "The bundles of " + identity + " did not stop within " + STOP_TIMEOUT_MILLIS + " ms.");
     }
 }

@@ -54,6 +54,9 @@ final class StandaloneFramework {
     private final AtomicInteger exitStatus = new AtomicInteger();
     private final CountDownLatch exitRequested = new CountDownLatch(1);
 
+    /** Whether all bundles of the distribution have had their turn to start. */
+    private volatile boolean isUp;
+
     private StandaloneFramework(
             StateDirectory stateDirectory, Framework framework, ClassArchive archive, LongSupplier loadAwareNanos) {
         this.framework = framework;
@@ -305,6 +308,9 @@ final class StandaloneFramework {
     }
 
     private void frameworkEvent(FrameworkEvent event) {
+        if (event.getType() == FrameworkEvent.STARTLEVEL_CHANGED) {
+            isUp = true;
+        }
         Throwable cause = event.getThrowable();
         if (cause == null) {
             return;
@@ -316,5 +322,10 @@ final class StandaloneFramework {
             default -> LOGGER.debug("bundle {}: framework event {}", bundle, event.getType(), cause);
         }
         LOGGER.debug("bundle {}", bundle, cause);
+        if (!isUp && cause.getCause() instanceof OutOfMemoryError) {
+            // The node would otherwise lack the bundle, and with it perhaps its settings, long after the shortage.
+            LOGGER.error("The node exits, because it is at its task limit or short of memory during its start.");
+            exit(NodeFailure.OTHER);
+        }
     }
 }

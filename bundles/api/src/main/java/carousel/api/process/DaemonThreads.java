@@ -44,6 +44,17 @@ public final class DaemonThreads {
         return thread;
     }
 
+    /**
+     * Starts a thread from {@link #create}: immediately, or after a shortage of threads has ended. The thread is not
+     * alive until then, so {@link Thread#join} does not wait for it. It does see an earlier interrupt.
+     *
+     * @return the thread
+     */
+    public static Thread startWhenPossible(Thread thread) {
+        new StartAttempts(thread::start, StartAttempts.LATER).attempt();
+        return thread;
+    }
+
     /** Returns how many starts of threads from this class and from {@link ThreadPools} have failed. */
     public static long failedStarts() {
         return FAILED_STARTS.get();

@@ -52,7 +52,7 @@ final class ScanScheduler implements AutoCloseable {
         this.intervalMillis = intervalMillis;
         this.scan = scan;
         this.mounts = mounts;
-        thread.start();
+        DaemonThreads.startWhenPossible(thread);
     }
 
     /** Requests a series of scans. Thread-safe; does not block. */

@@ -107,6 +107,8 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         group = new LoopGroup(loop -> newThread(loop, exit), handlers);
         netty = group.next();
         livenessProbe = new LoopLivenessProbe(netty, loadAwareNanos);
+        // Netty starts its thread with the first task. If that is denied, the loop must fail, not its first user.
+        netty.execute(() -> {});
     }
 
     /** Creates a loop on NIO, even if epoll is available. */

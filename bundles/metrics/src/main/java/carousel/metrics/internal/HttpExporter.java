@@ -1,6 +1,7 @@
 package carousel.metrics.internal;
 
 import carousel.api.process.ThreadPools;
+import carousel.api.process.ThreadStartException;
 import io.prometheus.metrics.exporter.httpserver.HTTPServer;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -70,6 +71,15 @@ final class HttpExporter implements AutoCloseable {
                             port,
                             e.getMessage());
                 }
+            } catch (OutOfMemoryError e) {
+                if (!ThreadStartException.matches(e)) {
+                    throw e;
+                }
+                // The JDK's server has bound the port by now, and offers no way to release it.
+                LOG.error(
+                        "Cannot serve metrics at {}:{}, because the node is at its task limit. Restart the node.",
+                        address,
+                        port);
             }
         }
         return started;

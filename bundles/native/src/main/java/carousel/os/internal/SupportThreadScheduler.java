@@ -33,7 +33,8 @@ final class SupportThreadScheduler implements AutoCloseable {
     /** Starts a thread that runs the task as soon as all earlier instances have stopped. Logs a failure of the task. */
     static SupportThreadScheduler start(Task task) {
         List<Thread> earlier = runningInstances();
-        return new SupportThreadScheduler(DaemonThreads.start(THREAD_NAME, () -> runAfter(earlier, task)));
+        Thread thread = DaemonThreads.create(THREAD_NAME, () -> runAfter(earlier, task));
+        return new SupportThreadScheduler(DaemonThreads.startWhenPossible(thread));
     }
 
     /** Avoids {@link Thread#getAllStackTraces}, which would stop the event loop at a safepoint. */

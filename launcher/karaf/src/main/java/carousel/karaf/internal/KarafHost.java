@@ -1,5 +1,6 @@
 package carousel.karaf.internal;
 
+import carousel.api.process.ThreadPools;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import org.osgi.annotation.bundle.Header;
@@ -29,7 +30,7 @@ public final class KarafHost implements BundleActivator {
         setDefault(context, "carousel.shell.server", "false");
         // Use a new thread: the caller is the event loop or the engine's startup, and stopping the engine waits for
         // both.
-        IntConsumer exit = status -> new Thread(() -> stopEngine(context, status), "carousel-stop").start();
+        IntConsumer exit = status -> ThreadPools.startWhenPossible("carousel-stop", () -> stopEngine(context, status));
         context.registerService(IntConsumer.class, exit, FrameworkUtil.asDictionary(Map.of("carousel.exit", true)));
     }
 

@@ -62,6 +62,10 @@ public final class WebServer implements AutoCloseable {
         } catch (ConfigurationException | InvalidSyntaxException | RuntimeException e) {
             stop();
             throw new ConsoleException("Jetty cannot listen at " + url + ": " + e.getMessage());
+        } catch (OutOfMemoryError e) {
+            stop();
+            throw new ConsoleException("Jetty cannot start its threads, because the node is at its task limit or short"
+                    + " of memory. Restart the node.");
         }
         // Register the connection limiter only after checking that the server listens. The limiter adds a dummy
         // connector, which would make that check pass even if the server had failed.

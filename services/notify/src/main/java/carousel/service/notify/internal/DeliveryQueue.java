@@ -70,7 +70,7 @@ final class DeliveryQueue implements AutoCloseable {
         this.sequence = sequence;
         this.timing = timing;
         this.log = log;
-        this.thread = DaemonThreads.start("carousel-notify-" + name, this::run);
+        this.thread = DaemonThreads.startWhenPossible(DaemonThreads.create("carousel-notify-" + name, this::run));
     }
 
     /** Queues an event. Never waits for the receiver. */

@@ -19,7 +19,8 @@ final class FaultWatch implements AutoCloseable {
 
     /** Starts polling. The listener must not block. */
     FaultWatch(Node node, LocalNode local, BiConsumer<ClusterEvent, Instant> listener) {
-        thread = DaemonThreads.start("carousel-notify-faults", () -> poll(node, new FaultTracker(local), listener));
+        thread = DaemonThreads.create("carousel-notify-faults", () -> poll(node, new FaultTracker(local), listener));
+        DaemonThreads.startWhenPossible(thread);
     }
 
     private static void poll(Node node, FaultTracker tracker, BiConsumer<ClusterEvent, Instant> listener) {

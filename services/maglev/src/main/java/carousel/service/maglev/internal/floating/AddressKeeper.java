@@ -123,7 +123,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         if (thread != null) {
             wakeups.release();
         } else if (!now.configuration().floating().isEmpty()) {
-            thread = DaemonThreads.start("maglev-floating", this::run);
+            thread = DaemonThreads.startWhenPossible(DaemonThreads.create("maglev-floating", this::run));
         }
         return problems;
     }

@@ -1,6 +1,7 @@
 package carousel.service.maglev.internal.plane;
 
 import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadStartException;
 import carousel.service.maglev.internal.packet.Forwarder;
 import carousel.service.maglev.internal.packet.PacketBatch;
 import carousel.service.maglev.internal.packet.PacketSender;
@@ -56,10 +57,18 @@ final class TunLoop implements PacketSender {
         return direct;
     }
 
-    /** Starts to read the device, unless that has been done before. Until then, the kernel queues the packets. */
-    void start() {
-        if (thread.getState() == Thread.State.NEW) {
-            thread.start();
+    /**
+     * Starts to read the device, unless that has been done before. Until then, the kernel queues the packets.
+     *
+     * @throws IOException if the thread cannot be started; the call may be repeated
+     */
+    void start() throws IOException {
+        try {
+            if (thread.getState() == Thread.State.NEW) {
+                thread.start();
+            }
+        } catch (ThreadStartException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -80,9 +89,13 @@ final class TunLoop implements PacketSender {
         } catch (IOException e) {
             LOG.error("The TUN data plane has stopped forwarding: {}", e.getMessage());
         } finally {
-            device.close();
-            direct.close();
+            closeDevice();
         }
+    }
+
+    private void closeDevice() {
+        device.close();
+        direct.close();
     }
 
     /** Fills the batch. Returns true if the device has no more packets. */
@@ -139,7 +152,10 @@ final class TunLoop implements PacketSender {
     /** Stops the thread and blocks until the device is closed. */
     void stop() {
         stopped = true;
-        start(); // the thread closes the device
+        if (thread.getState() == Thread.State.NEW) {
+            closeDevice();
+            return;
+        }
         device.wake();
         try {
             thread.join();

@@ -79,18 +79,26 @@ public final class TunPlane implements DataPlane, FlowKeeper, AutoCloseable {
     public synchronized PlaneStatus reconcile(ForwardingState state) {
         List<String> repairs = new ArrayList<>();
         try {
-            if (!state.equals(installed)) {
-                install(state);
-            }
-            return loop == null && Service.of(state).isEmpty() ? PlaneStatus.IDLE : repair(state, false, repairs::add);
+            return restore(state, repairs::add);
         } catch (IOException e) {
             return PlaneStatus.failed(String.valueOf(e.getMessage()));
         } finally {
-            if (loop != null) {
-                loop.start();
-            }
             if (!repairs.isEmpty()) {
                 LOG.warn("The host's network settings had changed. Restored {}.", String.join(", ", repairs));
+            }
+        }
+    }
+
+    /** Installs and repairs the state. An existing device is read even if that fails. */
+    private PlaneStatus restore(ForwardingState state, Consumer<String> changes) throws IOException {
+        try {
+            if (!state.equals(installed)) {
+                install(state);
+            }
+            return loop == null && Service.of(state).isEmpty() ? PlaneStatus.IDLE : repair(state, false, changes);
+        } finally {
+            if (loop != null) {
+                loop.start();
             }
         }
     }

@@ -80,9 +80,9 @@ public final class SupervisorLoop implements EventLoop {
     }
 
     public SupervisorLoop(String threadName) throws IOException {
-        thread = DaemonThreads.named(threadName).newThread(this::run);
+        thread = DaemonThreads.create(threadName, this::run);
         selector = Selector.open();
-        thread.start();
+        DaemonThreads.startWhenPossible(thread);
     }
 
     @Override
