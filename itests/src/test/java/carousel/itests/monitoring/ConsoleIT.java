@@ -463,7 +463,7 @@ class ConsoleIT {
         ring.kill(1);
         ring.awaitRing(2, 3, 4);
         assertRejected("Confirm", "The cluster has changed since the preview");
-        awaitLog(4, "Could not stop node on node 4, by admin (shell)");
+        awaitLog(4, "Could not stop node on node4, by admin (shell)");
 
         page.press("Stop node4");
         page.awaitText("restart it. \u2715 Quorum would be lost: 2 votes, 3 needed.");

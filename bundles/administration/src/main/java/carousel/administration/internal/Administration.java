@@ -1,6 +1,8 @@
 package carousel.administration.internal;
 
 import carousel.api.cpg.Cpg;
+import carousel.api.node.Node;
+import carousel.api.node.NodeNames;
 import carousel.api.quorum.Quorum;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -8,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.apache.felix.service.command.CommandProcessor;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +53,9 @@ public final class Administration implements ConfigurationListener {
     private volatile @Nullable Initiator initiator;
     private volatile String disabledReason = "";
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Node node;
+
     @Activate
     public Administration(
             BundleContext context,
@@ -74,6 +80,7 @@ public final class Administration implements ConfigurationListener {
                     listener -> cpg.join(AuthenticatedPeers.GROUP, listener),
                     MessageCipher.read(settings.key()),
                     new SecureRandom());
+            peers.setNames(this::names);
             String state = context.getProperty("carousel.state");
             CatalogueStore store = new CatalogueStore(
                     state == null ? context.getDataFile("administration").toPath() : Path.of(state, "administration"));
@@ -87,7 +94,7 @@ public final class Administration implements ConfigurationListener {
                     store,
                     bundles,
                     new SharedConfigurations(context, admin, settings.groups()),
-                    new RemoteCommands(processor));
+                    new RemoteCommands(processor, peers));
             context.addBundleListener(localBundles);
             started.start();
             participant = started;
@@ -134,6 +141,18 @@ public final class Administration implements ConfigurationListener {
                 && !event.getPid().equals(SharedConfigurations.BARRIER_PID)) {
             retry();
         }
+    }
+
+    /** Waits only briefly, because the names are merely for a message. */
+    private NodeNames names() {
+        Node running = node;
+        return running == null
+                ? NodeNames.NONE
+                : running.status()
+                        .thenApply(NodeNames::of)
+                        .completeOnTimeout(NodeNames.NONE, 1, TimeUnit.SECONDS)
+                        .exceptionally(failure -> NodeNames.NONE)
+                        .join();
     }
 
     /**

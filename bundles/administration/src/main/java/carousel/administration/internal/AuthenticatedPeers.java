@@ -9,6 +9,7 @@ import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.PendingRequests;
 import carousel.api.cpg.SendQueue;
+import carousel.api.node.NodeNames;
 import carousel.text.group.RejoiningSession;
 import carousel.text.log.Futures;
 import carousel.text.wire.Decoder;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,6 +83,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     private final MessageCipher cipher;
     private final RandomGenerator random;
     private final long incarnation;
+    private volatile Supplier<NodeNames> names = () -> NodeNames.NONE;
 
     // All guarded by this.
     private final Map<GroupMember, Long> challenged = new HashMap<>();
@@ -116,6 +119,16 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         this.cipher = cipher;
         this.random = random;
         this.incarnation = random.nextLong();
+    }
+
+    /** Sets the source of the node names in messages. */
+    void setNames(Supplier<NodeNames> source) {
+        names = source;
+    }
+
+    /** Names a member's node for a message. It may wait for the event loop for up to a second. */
+    String describe(GroupMember member) {
+        return names.get().describe(member.nodeId());
     }
 
     synchronized void join(Listener newListener) {
@@ -260,10 +273,11 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         if (message == null) {
             if (warnedNodes.add(sender.nodeId())) {
                 LOG.warn(
-                        "Member {} of the group {} does not have this node's key and is ignored; give all nodes the"
-                                + " same administration key",
+                        "The member {} of the group {}, on {}, does not have this node's key and is ignored; give all"
+                                + " nodes the same administration key",
                         sender,
-                        GROUP);
+                        GROUP,
+                        describe(sender));
             }
             return;
         }

@@ -150,14 +150,14 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
 
     private PeerReply begin(GroupMember initiator, Deployed change) throws AdministrationException {
         if (trial != null) {
-            throw new AdministrationException("node " + Integer.toUnsignedString(trial.initiator.nodeId())
-                    + " is changing " + trial.change.name() + "; try again when it has finished");
+            throw new AdministrationException(peers.describe(trial.initiator) + " is changing " + trial.change.name()
+                    + "; try again when it has finished");
         }
         save(); // reject the change now if the catalogue cannot be saved
         trial = new Trial(initiator, change, new ByteArrayOutputStream());
         LOG.info(
-                "Member {} {} {} {}",
-                initiator,
+                "{} {} {} {}",
+                peers.describe(initiator),
                 change.isRemoved() ? "undeploys" : "deploys",
                 change.name(),
                 change.version());

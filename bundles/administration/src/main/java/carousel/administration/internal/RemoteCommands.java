@@ -44,10 +44,12 @@ final class RemoteCommands {
     private record Exit(int status, String message) {}
 
     private final CommandProcessor processor;
+    private final AuthenticatedPeers peers;
     private final Map<CommandId, CompletableFuture<Exit>> running = new ConcurrentHashMap<>();
 
-    RemoteCommands(CommandProcessor processor) {
+    RemoteCommands(CommandProcessor processor, AuthenticatedPeers peers) {
         this.processor = processor;
+        this.peers = peers;
     }
 
     void run(GroupMember sender, PeerRequest.Run request, Consumer<PeerReply> reply) {
@@ -55,15 +57,16 @@ final class RemoteCommands {
             reply.accept(PeerReply.failed(MAX_RUNNING + " commands are already running on this node; try again later"));
             return;
         }
-        LOG.info("Member {} runs: {}", sender, withoutArguments(request.line()));
         CommandId line = new CommandId(sender, request.number());
         CompletableFuture<Exit> exit = new CompletableFuture<>();
         Capture output = new Capture(exit);
         Capture errors = new Capture(exit);
         CommandSession session = processor.createSession(InputStream.nullInputStream(), output, errors);
         running.put(line, exit);
-        Thread thread =
-                DaemonThreads.create("carousel-on", () -> exit.complete(execute(session, request.line(), output)));
+        Thread thread = DaemonThreads.create("carousel-on", () -> {
+            LOG.info("{} runs: {}", peers.describe(sender), withoutArguments(request.line()));
+            exit.complete(execute(session, request.line(), output));
+        });
         try {
             thread.start();
         } catch (ThreadStartException e) {

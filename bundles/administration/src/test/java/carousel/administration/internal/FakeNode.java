@@ -53,7 +53,7 @@ public final class FakeNode implements BundleRunner, Configurations {
                 (task, delayNanos) -> rejoins.execute(task),
                 new MessageCipher(key.getBytes(StandardCharsets.UTF_8)),
                 new SecureRandom());
-        participant = new CatalogueReplica(peers, store, this, this, new RemoteCommands(shell));
+        participant = new CatalogueReplica(peers, store, this, this, new RemoteCommands(shell, peers));
         initiator = initiator(Duration.ofSeconds(30));
         participant.start();
     }

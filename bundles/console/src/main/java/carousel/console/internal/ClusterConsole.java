@@ -91,7 +91,7 @@ public final class ClusterConsole {
         // The version is read now, because an upgrade replaces the file while the old release still runs.
         sampler = new Sampler(timeline, services.readVersion());
         queries = new NodeQueries(services);
-        actions = new ActionRunner(action -> ActionPlanner.of(action, services), timeline);
+        actions = new ActionRunner(action -> ActionPlanner.of(action, services), this::names, timeline);
         diagnostics = new NodeDiagnostics(services, this::localDetails);
         peers = new ConsolePeers(new RequestHandler(), handlerThreads, TimeUnit.MILLISECONDS.toMicros(clock.millis()));
         poller = new ClusterPoller(services, sampler, timeline, peers, feed, () -> queries.secrets()::masked, clock);
@@ -184,7 +184,11 @@ public final class ClusterConsole {
     }
 
     private String nameOf(int nodeId) {
-        return NodeNames.of(services.status()).name(nodeId);
+        return names().name(nodeId);
+    }
+
+    NodeNames names() {
+        return NodeNames.of(services.status());
     }
 
     IncidentArchive.Summary collect(Path file) {

@@ -112,7 +112,11 @@ final class ConsoleServlet extends HttpServlet {
     }
 
     private void perform(String user, Action.Confirmed confirmed) {
-        LOG.info(Priority.NOTICE, "{} requested an action: {}", user, confirmed.action());
+        LOG.info(
+                Priority.NOTICE,
+                "{} requested an action: {}",
+                user,
+                confirmed.action().describe(console.names()));
         console.perform(confirmed, user);
     }
 

@@ -7,6 +7,7 @@ import carousel.api.knet.DirectLinksFactory;
 import carousel.api.knet.KnetFactory;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
+import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.node.RingDatagram;
 import carousel.api.process.ThreadPools;
@@ -196,7 +197,7 @@ public final class NodeComponent implements Node {
     @Override
     public CompletableFuture<Void> releaseQuarantine(int nodeId) {
         return lifecycle.query(node -> {
-            node.ring().releaseQuarantine(nodeId);
+            node.ring().releaseQuarantine(nodeId, NodeNames.of(node.configuration()));
             return null;
         });
     }

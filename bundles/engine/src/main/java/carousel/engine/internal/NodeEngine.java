@@ -12,6 +12,7 @@ import carousel.api.knet.KnetFactory;
 import carousel.api.knet.LinkStatus;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
+import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.service.ClusterService;
 import carousel.api.service.GroupService;
@@ -127,7 +128,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         totem = ring.totem();
         FileOperations files = new FileOperations(loop, this::toleratedPauseMillis);
         live = new RunningConfiguration(configuration, knet, totem, new LogChanges(files, owner::log));
-        synchronisation = new Synchronisation(totem, loop, this::synchronised);
+        synchronisation = new Synchronisation(totem, loop, () -> NodeNames.of(configuration()), this::synchronised);
         schedulingWatch = new SchedulingMonitor(loop, this::toleratedPauseMillis);
         changes = new ConfigurationChanges(owner, live, loop, files, this);
         hostNames = new HostNameTracker(live, knet::links, owner::lookUp, this, loop);

@@ -1,6 +1,7 @@
 package carousel.metrics.internal;
 
 import carousel.api.node.Node;
+import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
@@ -48,7 +49,7 @@ final class ReadinessCheck {
         Quorum present = quorum.get();
         QuorumState state = present == null ? null : present.state();
         if (state != null && state.provided() && !state.quorate()) {
-            return "the partition of nodes " + status.ring().members() + " is not quorate";
+            return "the partition of " + NodeNames.of(status).list(status.ring().members()) + " is not quorate";
         }
         return null;
     }

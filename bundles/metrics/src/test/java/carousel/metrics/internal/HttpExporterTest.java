@@ -272,7 +272,7 @@ class HttpExporterTest {
             node.synchronised = true;
             assertEquals("200 ready", get(exporter, "/-/ready"), "there is no quorum provider");
             quorum = new FixedQuorum(null, false);
-            assertEquals("503 the partition of nodes [1, 2] is not quorate", get(exporter, "/-/ready"));
+            assertEquals("503 the partition of node 1, node 2 is not quorate", get(exporter, "/-/ready"));
             quorum = new FixedQuorum(null);
             assertEquals("200 ready", get(exporter, "/-/ready"));
             node.stopped = true;

@@ -1,5 +1,6 @@
 package carousel.console.internal.action;
 
+import carousel.api.node.NodeNames;
 import carousel.console.internal.view.QuorumStatus;
 import com.google.gson.annotations.SerializedName;
 import java.util.Locale;
@@ -82,9 +83,9 @@ public record Action(Kind kind, int node, String subject, String target) {
         }
     }
 
-    @Override
-    public String toString() {
-        return Stream.of(verb(), target, subject, "on node " + node)
+    /** Describes the action for the log, such as "disable link 1 on db2". */
+    public String describe(NodeNames names) {
+        return Stream.of(verb(), target, subject, "on " + names.name(node))
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining(" "));
     }

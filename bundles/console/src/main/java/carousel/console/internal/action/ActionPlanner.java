@@ -211,7 +211,7 @@ public final class ActionPlanner {
      */
     private QuorumStatus.Outcome withoutThisNode() {
         return status.synchronised() && status.ring().state() == RingState.OPERATIONAL
-                ? votes.without(status.nodeId())
+                ? votes.without(status.nodeId(), NodeNames.of(status))
                 : new QuorumStatus.Outcome(true, "Quorum cannot be predicted while a new ring is forming.");
     }
 

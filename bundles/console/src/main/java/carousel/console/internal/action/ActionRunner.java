@@ -1,10 +1,12 @@
 package carousel.console.internal.action;
 
 import carousel.api.log.Priority;
+import carousel.api.node.NodeNames;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.view.Timeline;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,10 +15,12 @@ public final class ActionRunner {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
 
     private final Function<Action, ActionPlanner.Plan> planner;
+    private final Supplier<NodeNames> names;
     private final Timeline timeline;
     private final Semaphore running = new Semaphore(1);
 
-    public ActionRunner(Function<Action, ActionPlanner.Plan> planner, Timeline timeline) {
+    public ActionRunner(Function<Action, ActionPlanner.Plan> planner, Supplier<NodeNames> names, Timeline timeline) {
+        this.names = names;
         this.planner = planner;
         this.timeline = timeline;
     }
@@ -40,7 +44,7 @@ public final class ActionRunner {
             record(false, plan.preview().title() + by); // record first: the action may stop the node
             plan.task().run();
         } catch (ConsoleException e) {
-            record(true, "Could not " + signed.confirmed().action() + by + ": " + e.getMessage());
+            record(true, "Could not " + signed.confirmed().action().describe(names.get()) + by + ": " + e.getMessage());
             throw e;
         } finally {
             running.release();

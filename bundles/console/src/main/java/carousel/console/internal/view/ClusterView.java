@@ -2,6 +2,7 @@ package carousel.console.internal.view;
 
 import carousel.api.config.AddressText;
 import carousel.api.config.NodeConfiguration;
+import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingState;
 import java.util.ArrayList;
@@ -61,7 +62,13 @@ public record ClusterView(
             nodes.add(
                     status.ring().members().contains(id)
                             ? new ListedNode(
-                                    id, name, own, true, votes.without(id), consoles.contains(id), reports.get(id))
+                                    id,
+                                    name,
+                                    own,
+                                    true,
+                                    votes.without(id, NodeNames.of(status)),
+                                    consoles.contains(id),
+                                    reports.get(id))
                             : new ListedNode(id, name, own, false, null, false, null));
         });
         boolean settled = status.synchronised() && status.ring().state() == RingState.OPERATIONAL;

@@ -1,6 +1,7 @@
 package carousel.console.internal.view;
 
 import carousel.api.config.QuorumConfiguration;
+import carousel.api.node.NodeNames;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
@@ -113,7 +114,7 @@ public record QuorumStatus(
     }
 
     /** Predicts the quorum of the remaining members if a member leaves. */
-    public Outcome without(int nodeId) {
+    public Outcome without(int nodeId, NodeNames names) {
         if (basis != Basis.VOTES) {
             return withoutCount();
         }
@@ -135,8 +136,8 @@ public record QuorumStatus(
         if (left.isQuorate()) {
             return new Outcome(
                     false,
-                    "Quorum would hold, because the remaining half includes the tie breaker, node " + tieBreaker + ": "
-                            + tally + ".");
+                    "Quorum would hold, because the remaining half includes the tie breaker " + names.name(tieBreaker)
+                            + ": " + tally + ".");
         }
         return new Outcome(
                 true,

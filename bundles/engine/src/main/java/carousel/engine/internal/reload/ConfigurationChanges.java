@@ -11,6 +11,7 @@ import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.ExitStatus;
+import carousel.api.node.NodeNames;
 import carousel.api.service.ClusterService;
 import carousel.api.service.PendingReload;
 import java.util.ArrayList;
@@ -164,8 +165,9 @@ public final class ConfigurationChanges {
                     problems.add(new ConfigurationProblem(
                             plan.next().file().toString(),
                             0,
-                            "Node " + removed.nodeId() + " is running, and its nodeid cannot be changed to "
-                                    + added.nodeId() + " at run-time",
+                            NodeNames.of(plan.running()).describe(removed.nodeId())
+                                    + " is running, and its nodeid cannot be changed to " + added.nodeId()
+                                    + " at run-time",
                             ""));
                 }
             }

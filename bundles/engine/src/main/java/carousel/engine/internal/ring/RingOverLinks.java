@@ -10,6 +10,7 @@ import carousel.api.knet.KnetListener;
 import carousel.api.knet.LinkStatus;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
+import carousel.api.node.NodeNames;
 import carousel.api.totem.RingStore;
 import carousel.api.totem.Totem;
 import carousel.api.totem.TotemFactory;
@@ -143,11 +144,10 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
         totem.connectivityChanged();
     }
 
-    public void releaseQuarantine(int quarantinedNodeId) {
+    public void releaseQuarantine(int quarantinedNodeId, NodeNames names) {
         if (!totem.releaseQuarantine(quarantinedNodeId)) {
             throw new CorosyncException(
-                    CorosyncStatus.NOT_EXIST,
-                    "Node " + Integer.toUnsignedString(quarantinedNodeId) + " is not quarantined.");
+                    CorosyncStatus.NOT_EXIST, names.describe(quarantinedNodeId) + " is not quarantined.");
         }
     }
 }

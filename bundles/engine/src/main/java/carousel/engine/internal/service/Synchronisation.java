@@ -2,6 +2,7 @@ package carousel.engine.internal.service;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.api.node.NodeNames;
 import carousel.api.service.ClusterService;
 import carousel.api.service.RequestHeader;
 import carousel.api.totem.MessageGroup;
@@ -19,6 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +52,7 @@ public final class Synchronisation {
     }
 
     private final Totem totem;
+    private final Supplier<NodeNames> names;
     private final Runnable completed;
     private final LoopTimer warningTimer;
 
@@ -71,8 +74,9 @@ public final class Synchronisation {
      *
      * @param completed runs when a round is complete
      */
-    public Synchronisation(Totem totem, EventLoop loop, Runnable completed) {
+    public Synchronisation(Totem totem, EventLoop loop, Supplier<NodeNames> names, Runnable completed) {
         this.totem = totem;
+        this.names = names;
         this.completed = completed;
         warningTimer = loop.newTimer(this::warn);
     }
@@ -257,9 +261,9 @@ public final class Synchronisation {
     /** Logs the nodes that the synchronisation is still waiting for (protocol rule S-7). */
     private void warn() {
         LOG.warn(
-                "The synchronisation of ring {} is not complete and still waits for nodes {}: phase {} {}",
+                "The synchronisation of ring {} is not complete and still waits for {}: phase {} {}",
                 ring,
-                missing(),
+                names.get().list(missing()),
                 phase,
                 phase == Phase.SERVICE_BUILD ? mergedServices : "of service " + order.get(current));
         warningTimer.start(TimeUnit.SECONDS.toNanos(WARNING_INTERVAL_SECONDS));

@@ -257,7 +257,7 @@ class ConfigurationChangesTest implements ConfigurationChanges.Source, Configura
         draft.lookUp.complete(null);
         ConfigurationException error = assertThrows(ConfigurationException.class, changes::reload);
         assertEquals(
-                "Node 3 is running, and its nodeid cannot be changed to 6 at run-time",
+                "node3 (id 3) is running, and its nodeid cannot be changed to 6 at run-time",
                 error.problems().get(0).text());
         assertSame(before, live.get());
         members = Set.of(1, 2);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.node.NodeNames;
 import carousel.api.service.ClusterService;
 import carousel.api.service.RequestHeader;
 import carousel.api.service.ServiceContext;
@@ -34,7 +35,8 @@ class SynchronisationTest {
     private final List<String> log = new ArrayList<>();
     private final Sent totem = new Sent();
     private final DirectLoop loop = new DirectLoop();
-    private final Synchronisation synchronisation = new Synchronisation(totem, loop, () -> log.add("complete"));
+    private final Synchronisation synchronisation =
+            new Synchronisation(totem, loop, () -> NodeNames.NONE, () -> log.add("complete"));
 
     /** Records the sent messages. */
     private final class Sent implements Totem {

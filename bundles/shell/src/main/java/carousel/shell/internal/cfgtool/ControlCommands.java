@@ -4,6 +4,8 @@ import carousel.api.cfg.Cfg;
 import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.config.ConfigurationProblem;
+import carousel.api.node.Node;
+import carousel.api.node.NodeNames;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.Printable;
@@ -35,6 +37,9 @@ public final class ControlCommands {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Cfg cfg;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Node node;
 
     private Cfg cfg() throws CommandFailure {
         Cfg service = cfg;
@@ -77,11 +82,26 @@ public final class ControlCommands {
         if (line.isHelp()) {
             return Usage.KILL;
         }
-        long nodeId = line.parseNumber("NODEID", line.operands().get(0), 1, 0xffff_ffffL);
+        Node running = node;
+        NodeNames names = running == null ? NodeNames.NONE : NodeNames.of(Responses.status(running));
+        int nodeId = nodeId(line, names);
         List<String> reason = line.operands().subList(1, line.operands().size());
         String text = reason.isEmpty() ? "killed by administrator" : String.join(" ", reason);
-        Responses.await(cfg().killNode((int) nodeId, text), TIMEOUT_MESSAGE);
-        return "Sent the kill request to node " + nodeId + ".";
+        Responses.await(cfg().killNode(nodeId, text), TIMEOUT_MESSAGE);
+        return "Sent the kill request to " + names.describe(nodeId) + ".";
+    }
+
+    /** Takes a number as an id, even if another node has that number as its name. */
+    private static int nodeId(CommandLine line, NodeNames names) throws CommandFailure {
+        String selector = line.operands().get(0);
+        if (!selector.isEmpty() && !selector.matches("[-+]?(0[xX]\\p{XDigit}+|\\d+)")) {
+            return names.byId().entrySet().stream()
+                    .filter(entry -> entry.getValue().equalsIgnoreCase(selector))
+                    .findFirst()
+                    .orElseThrow(() -> line.usageError("there is no node named " + Printable.of(selector)))
+                    .getKey();
+        }
+        return (int) line.parseNumber("NODE", selector, 1, 0xffff_ffffL);
     }
 
     @Descriptor(Usage.SHUTDOWN)

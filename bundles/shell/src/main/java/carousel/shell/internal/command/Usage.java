@@ -266,12 +266,12 @@ public final class Usage {
             Makes a node exit immediately, without leaving the ring cleanly.
 
             Usage:
-              kill NODEID [REASON...]
+              kill NODE [REASON...]
 
-            That node logs the reason.
+            NODE is a name or an id. That node logs the reason.
 
             Examples:
-              kill 3 its disk is failing""";
+              kill db3 its disk is failing""";
 
     public static final String SHUTDOWN = """
             Shuts down this node cleanly.

@@ -169,7 +169,7 @@ class CompleterTest {
         assertCandidates("cfgtool -s ^");
         assertCandidates("carousel:quorumtool -v 2 -n ^", "1", "2", "20");
         assertCandidates("quorumtool -o ^", "a", "i", "n");
-        assertCandidates("kill ^", "1", "2", "20");
+        assertCandidates("kill ^", "1", "2", "20", "node1", "node2");
         assertCandidates("kill 2 ^");
     }
 

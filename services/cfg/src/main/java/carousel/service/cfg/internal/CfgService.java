@@ -7,6 +7,7 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ReloadPlan;
 import carousel.api.log.Priority;
+import carousel.api.node.NodeNames;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LoopCalls;
 import carousel.api.service.NodeControl;
@@ -101,7 +102,7 @@ final class CfgService extends AbstractClusterService {
             calls.fail(
                     result,
                     CorosyncStatus.NOT_EXIST,
-                    "Node " + Integer.toUnsignedString(nodeId) + " is not in the ring.");
+                    NodeNames.of(ring.control().configuration()).describe(nodeId) + " is not in the ring.");
         } else if (send(CfgMessages.killNode(nodeId, reason), result)) {
             calls.done(result);
         }

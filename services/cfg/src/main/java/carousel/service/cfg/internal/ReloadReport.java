@@ -4,6 +4,7 @@ import carousel.api.cfg.ReloadResult;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.config.ReloadPlan.LinkChange;
+import carousel.api.node.NodeNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +22,7 @@ final class ReloadReport {
         change.addedNodes().forEach(node -> changes.add("node added: " + name(node)));
         change.removedNodes().forEach(node -> changes.add("node removed: " + name(node)));
         for (LinkChange link : change.links()) {
-            changes.add("link " + link.linkNumber() + " of node " + link.nodeId() + ": "
+            changes.add("link " + link.linkNumber() + " of " + name(change, link.nodeId()) + ": "
                     + link.kind().name().toLowerCase(Locale.ROOT));
         }
         if (change.cryptoChanged()) {
@@ -37,6 +38,11 @@ final class ReloadReport {
         }
         return key + ": " + (values.before() == null ? "(not set)" : values.before()) + " -> "
                 + (values.after() == null ? "(not set)" : values.after());
+    }
+
+    private static String name(ReloadPlan change, int nodeId) {
+        NodeNames next = NodeNames.of(change.next());
+        return (next.byId().containsKey(nodeId) ? next : NodeNames.of(change.running())).describe(nodeId);
     }
 
     private static String name(NodeConfiguration node) {

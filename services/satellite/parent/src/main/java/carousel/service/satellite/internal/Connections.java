@@ -8,6 +8,7 @@ import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupRelay;
 import carousel.api.loop.LoopTimer;
+import carousel.api.node.NodeNames;
 import carousel.api.quorum.QuorumState;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
@@ -119,7 +120,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         log = new ConnectionLog(node.loop()::nanoTime, LOG::warn);
         roster = new Roster(settings.satellites());
         standbys = new Standbys(satellite -> new SatelliteConnection(satellite, relay, this));
-        list = new SatelliteStatuses(roster);
+        list = new SatelliteStatuses(roster, this::names);
         rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), this);
         relay.setListener(new FanOut(node.loop(), connections));
         poll = node.loop().newTimer(this::poll);
@@ -197,7 +198,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
             Satellite configured = roster.satellite(id);
             int holder = roster.holder(id);
             if (holder != 0 && holder != node.nodeId()) {
-                connection.handOver("its parent is now node " + holder);
+                connection.handOver("its parent is now " + names().describe(holder));
             } else if (!assigned.contains(id)
                     || configured == null
                     || !configured.address().equals(satellite.address())) {
@@ -473,10 +474,15 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         if (request.kind() != Kind.SPREAD && !isParent(request.argument())) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
-                    "Node " + Integer.toUnsignedString(request.argument()) + " is not a parent. The parents are "
-                            + roster.parents());
+                    names().describe(request.argument()) + " is not a parent. The parents are "
+                            + names().list(roster.parents()) + ".");
         }
         parents.send(request);
+    }
+
+    @Override
+    public NodeNames names() {
+        return NodeNames.of(node.control().configuration());
     }
 
     void unpin(int satellite) {

@@ -1,5 +1,6 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.node.NodeNames;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.api.satellite.SatelliteOverview.Rebalancing.State;
 import carousel.service.satellite.internal.config.RebalanceSettings;
@@ -99,10 +100,10 @@ final class ParentReports {
     }
 
     /** Returns the state of rebalancing, with the given number of moves. */
-    Rebalancing status(long moves) {
+    Rebalancing status(long moves, NodeNames names) {
         for (Map.Entry<Integer, Notice.Report> report : reports.entrySet()) {
             if (!report.getValue().isEnabled()) {
-                return new Rebalancing(State.OFF, "it is turned off on " + name(report.getKey()), moves);
+                return new Rebalancing(State.OFF, "it is turned off on " + names.name(report.getKey()), moves);
             }
         }
         if (!isQuorate || !roster.isComplete()) {
@@ -113,17 +114,13 @@ final class ParentReports {
         for (int parent : roster.parents()) {
             Notice.Report report = reports.get(parent);
             if (report == null) {
-                return new Rebalancing(State.PAUSED, name(parent) + " is starting or runs release 0.2.0", moves);
+                return new Rebalancing(State.PAUSED, names.name(parent) + " is starting or runs release 0.2.0", moves);
             }
             if (!report.isReady() && !roster.isDraining(parent)) {
-                status =
-                        new Rebalancing(State.WAITING, name(parent) + " has not been available for long enough", moves);
+                status = new Rebalancing(
+                        State.WAITING, names.name(parent) + " has not been available for long enough", moves);
             }
         }
         return status;
-    }
-
-    private static String name(int parent) {
-        return "node " + Integer.toUnsignedString(parent);
     }
 }

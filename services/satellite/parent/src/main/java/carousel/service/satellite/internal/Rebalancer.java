@@ -1,5 +1,6 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.node.NodeNames;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.service.satellite.internal.config.RebalanceSettings;
 import carousel.service.satellite.internal.config.Satellite;
@@ -32,6 +33,8 @@ final class Rebalancer {
     /** The local parent. */
     interface Owner {
         void send(Notice notice);
+
+        NodeNames names();
 
         /** Hands a satellite to another parent. Returns false if it is not connected to this one. */
         boolean release(int satellite, int next);
@@ -138,7 +141,10 @@ final class Rebalancer {
             if (satellite != null && planner.improves(satellite, target)) {
                 planner.assumeMove(id, target);
                 if (owner.release(id, target)) {
-                    LOG.info("Rebalancing moves satellite {} to node {}", satellite, Integer.toUnsignedString(target));
+                    LOG.info(
+                            "Rebalancing moves satellite {} to {}",
+                            satellite,
+                            owner.names().describe(target));
                     released.put(id, target);
                     moves++;
                 }
@@ -251,6 +257,6 @@ final class Rebalancer {
     }
 
     Rebalancing status() {
-        return reports.status(moves);
+        return reports.status(moves, owner.names());
     }
 }

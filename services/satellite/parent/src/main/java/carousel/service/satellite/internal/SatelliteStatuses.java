@@ -1,5 +1,6 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.node.NodeNames;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
 import carousel.api.satellite.SatelliteStatus.State;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +31,16 @@ final class SatelliteStatuses {
     private static final int MAX_OUTCOMES_PER_NOTICE = 200;
 
     private final Roster roster;
+    private final Supplier<NodeNames> names;
     private final Map<Integer, Outcome> outcomes = new HashMap<>();
     /** The satellites whose outcome all present parents have received. */
     private final Set<Integer> shared = new HashSet<>();
 
     private final Map<Integer, Outcome> unsent = new LinkedHashMap<>();
 
-    SatelliteStatuses(Roster roster) {
+    SatelliteStatuses(Roster roster, Supplier<NodeNames> names) {
         this.roster = roster;
+        this.names = names;
     }
 
     /** Records that a satellite is connected to this parent. */
@@ -114,9 +118,9 @@ final class SatelliteStatuses {
             reason = outcome.reason();
         } else if (roster.requestedParent(id) != 0) {
             state = State.MOVING;
-            reason = "it is moving to node " + Integer.toUnsignedString(roster.requestedParent(id));
+            reason = "it is moving to " + names.get().name(roster.requestedParent(id));
         } else if (roster.connector(id) != 0) {
-            reason = "node " + Integer.toUnsignedString(roster.connector(id)) + " is trying to connect";
+            reason = names.get().name(roster.connector(id)) + " is trying to connect";
         } else {
             reason = "the parents are exchanging their state";
         }

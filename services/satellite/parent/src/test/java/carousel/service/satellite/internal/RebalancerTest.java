@@ -3,6 +3,7 @@ package carousel.service.satellite.internal;
 import static carousel.service.satellite.internal.roster.TestRosters.FIRST;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.api.node.NodeNames;
 import carousel.service.satellite.internal.config.RebalanceSettings;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.Roster;
@@ -23,6 +24,11 @@ class RebalancerTest implements Rebalancer.Owner {
         throw new AssertionError("the busiest parent takes no satellite");
     });
     private final Rebalancer rebalancer = new Rebalancer(1, roster, standbys, RebalanceSettings.DEFAULT, this);
+
+    @Override
+    public NodeNames names() {
+        return new NodeNames(Map.of(3, "three"));
+    }
 
     @Override
     public void send(Notice notice) {
@@ -56,7 +62,7 @@ class RebalancerTest implements Rebalancer.Owner {
         requestAll(true);
         assertEquals(List.of(), released);
         assertEquals(
-                "node 3 is starting or runs release 0.2.0", rebalancer.status().reason());
+                "three is starting or runs release 0.2.0", rebalancer.status().reason());
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
+import carousel.api.node.NodeNames;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.api.satellite.SatelliteStatus.State;
@@ -25,7 +26,8 @@ class SatelliteStatusesTest {
     private static final Instant EXPIRY = Instant.parse("2031-03-01T09:00:00Z");
 
     private final Roster roster = TestRosters.of(2, 1000);
-    private final SatelliteStatuses list = new SatelliteStatuses(roster);
+    private final SatelliteStatuses list =
+            new SatelliteStatuses(roster, () -> new NodeNames(Map.of(1, "one", 2, "two")));
     private int notices;
 
     private SatelliteOverview poll() {
