@@ -221,6 +221,8 @@ final class MessageRing implements AutoCloseable {
      */
     private void leave() {
         try {
+            // On a truncated page, the JDK's retry loop for an atomic addition may never end. A plain read finds that.
+            surfaceFaults();
             int unused = (int) INTS.getAndAdd(header, REF_COUNT, -1);
             surfaceFaults();
         } catch (InternalError e) {
