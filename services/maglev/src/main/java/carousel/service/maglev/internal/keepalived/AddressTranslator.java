@@ -42,7 +42,9 @@ final class AddressTranslator {
                     .toList();
             if (names.size() > 1) {
                 result.remark(
-                        instance, "The servers use different interfaces. Each takes the first of them that it has.");
+                        instance,
+                        "The servers use different interfaces. Each takes the one in the address's subnet, or else the"
+                                + " first that it has.");
             }
             addresses.computeIfAbsent(names, unused -> new ArrayList<>()).add(address.get());
         }

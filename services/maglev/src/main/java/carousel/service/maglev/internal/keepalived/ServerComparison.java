@@ -2,6 +2,7 @@ package carousel.service.maglev.internal.keepalived;
 
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 final class ServerComparison {
     /** The keys that come from all files, or that only repeat the name of a section. */
     private static final Pattern NOT_COMPARED = Pattern.compile(
-            "floating\\.[^.]+\\.(priority|preempt|interface|check|reverse).*|vip\\.[^.]+\\.pool|pool\\.[^.]+\\.check");
+            "floating\\.[^.]+\\.(priority|preempt|interface).*|vip\\.[^.]+\\.pool|pool\\.[^.]+\\.check");
 
     private static final int MAX_LISTED_KEYS = 10;
 
@@ -42,19 +43,30 @@ final class ServerComparison {
     }
 
     private static void addMissing(Translation from, Translation in, Set<String> keys) {
-        Set<String> present = in.maglev().keys("").entrySet().stream()
-                .map(ServerComparison::unnamed)
+        Map<String, String> theirs = in.maglev().keys("");
+        Map<String, String> ours = from.maglev().keys("");
+        Set<String> present = theirs.entrySet().stream()
+                .map(setting -> unnamed(theirs, setting))
                 .collect(Collectors.toSet());
-        from.maglev().keys("").entrySet().stream()
-                .filter(key -> !NOT_COMPARED.matcher(key.getKey()).matches() && !present.contains(unnamed(key)))
+        ours.entrySet().stream()
+                .filter(key -> !NOT_COMPARED.matcher(key.getKey()).matches() && !present.contains(unnamed(ours, key)))
                 .forEach(key -> keys.add(key.getKey()));
     }
 
-    /** Returns a setting without the names of instances and scripts, which may differ between the servers. */
-    private static String unnamed(Map.Entry<String, String> setting) {
-        String key = setting.getKey()
-                .replaceFirst("^(floating|check|command)\\.[^.]+", "$1")
-                .replaceFirst("^floating\\.weight\\..*", "floating.weight");
-        return key + "=" + setting.getValue();
+    /**
+     * Returns a setting without the names of instances and scripts, which may differ between the servers. An instance
+     * is identified by its addresses instead.
+     */
+    private static String unnamed(Map<String, String> keys, Map.Entry<String, String> setting) {
+        String[] parts = setting.getKey().split("\\.", 3);
+        if (parts.length < 2 || !List.of("floating", "check", "command").contains(parts[0])) {
+            return setting.toString();
+        }
+        String rest = parts.length < 3 ? "" : parts[2].replaceFirst("^weight\\..*", "weight");
+        boolean isOfInstance = parts[0].equals("floating") || rest.startsWith("notify");
+        String instance = isOfInstance ? keys.getOrDefault("floating." + parts[1] + ".addr", "") : "";
+        boolean listsScripts = parts[0].equals("floating") && (rest.equals("check") || rest.equals("reverse"));
+        String value = listsScripts ? setting.getValue().replaceAll("\\S+", "script") : setting.getValue();
+        return parts[0] + "[" + instance + "]" + rest + "=" + value;
     }
 }

@@ -115,6 +115,9 @@ final class TrackerTranslator {
         }
         Tracker tracker = trackers.computeIfAbsent(key, unused -> isInterface ? ofInterface(entry) : defined(key));
         Weight weight = weight(entry, 1, tracker.weight());
+        if (!usesWeights && isInterface) {
+            weight = new Weight(0, weight.isReversed()); // as keepalived does in a sync group
+        }
         if (!usesWeights && weight.value() != 0 && kind.equals("track_script")) {
             result.remark(
                     entry,

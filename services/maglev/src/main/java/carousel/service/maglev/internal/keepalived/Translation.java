@@ -23,7 +23,11 @@ final class Translation {
             "The ring replaces VRRP. A server that still runs keepalived is no peer, and totem.token takes the place of"
                     + " advert_int.",
             "A node without quorum gives up its addresses. For two servers, set quorum.two_node; both must then run for"
-                    + " the first start.");
+                    + " the first start.",
+            "A further node, such as one that only votes, has the priority 100 and can own the addresses. Give it the"
+                    + " priority 0 to prevent that.",
+            "A script that exits with status 126 or 127, as for a missing program, is reported and does not count as"
+                    + " failed. The addresses then stay.");
 
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,9}");
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?");

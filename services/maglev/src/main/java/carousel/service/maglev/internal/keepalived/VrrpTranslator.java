@@ -144,11 +144,12 @@ final class VrrpTranslator {
     }
 
     private Candidate candidate(Statement instance) {
-        int priority = result.takeInteger(instance, 1, MAX_PRIORITY, "priority").orElse(DEFAULT_PRIORITY);
-        boolean startsAsMaster = instance.take("state")
-                        .filter(state -> state.word(1).equals("MASTER"))
-                        .isPresent()
-                || priority == MAX_PRIORITY;
+        boolean isMaster = instance.take("state")
+                .filter(state -> state.word(1).equals("MASTER"))
+                .isPresent();
+        int priority = result.takeInteger(instance, 1, MAX_PRIORITY, "priority")
+                .orElse(isMaster ? MAX_PRIORITY : DEFAULT_PRIORITY);
+        boolean startsAsMaster = isMaster || priority == MAX_PRIORITY;
         Optional<Integer> delayMillis = result.takeMillis(instance, "preempt_delay", 0, MAX_INTERVAL_MILLIS);
         if (startsAsMaster) {
             instance.takeAll("nopreempt", "preempt_delay")

@@ -106,7 +106,7 @@ public final class FloatingNetwork implements AutoCloseable {
      * @throws IOException with the cause and the remedy, if there is no working interface
      */
     public Place place(InetAddress address, List<String> interfaces, String key) throws IOException {
-        Link link = interfaces.isEmpty() ? linkBySubnet(address, key) : linkByName(interfaces, key);
+        Link link = interfaces.isEmpty() ? linkBySubnet(address, key) : linkByName(address, interfaces, key);
         if (!link.isEthernet() || link.isPort()) {
             throw new IOException("The interface " + link.name() + " cannot answer ARP or NDP. Set " + key
                     + " to an Ethernet interface that is not a port of a bridge or bond.");
@@ -121,11 +121,11 @@ public final class FloatingNetwork implements AutoCloseable {
         return new Place(link.index(), link.name(), link.mac(), own);
     }
 
-    private Link linkByName(List<String> names, String key) throws IOException {
+    private Link linkByName(InetAddress address, List<String> names, String key) throws IOException {
         return names.stream()
                 .map(host::link)
                 .filter(Objects::nonNull)
-                .findFirst()
+                .min(Comparator.comparing(link -> subnets(address).noneMatch(subnet -> subnet.link() == link.index())))
                 .orElseThrow(() -> new IOException("This host has no interface " + String.join(" or ", names)
                         + ". Correct " + key + ", which may list one name for each node."));
     }

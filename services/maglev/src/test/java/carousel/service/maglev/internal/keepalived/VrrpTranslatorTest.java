@@ -72,12 +72,12 @@ class VrrpTranslatorTest {
     }
 
     @Test
-    void syncGroupIgnoresWeightedScriptsOfInstancesByDefault() throws IOException {
+    void syncGroupIgnoresTheWeightsOfInstancesByDefault() throws IOException {
         String file = "vrrp_script s { script true ~ weight 2 }~ vrrp_sync_group a { group { b c } ~ OPTION }~"
                 + instance("b", "track_script { s }~ track_interface { eth1 weight -9 }") + instance("c", "");
 
         assertKeys(
-                "check=link_eth1, weight.link_eth1=-9",
+                "check=link_eth1",
                 "floating.a.(check|weight).*",
                 translate(file.replace("OPTION", "")));
         assertKeys("weight.s=2", "floating.a.weight.s", translate(file.replace("OPTION", "track_script { s }")));
@@ -194,5 +194,23 @@ class VrrpTranslatorTest {
 
         assertEquals(1, notes.size(), notes::toString);
         assertTrue(notes.get(0).contains(consequence), notes::toString);
+    }
+
+    @Test
+    void namesACheckThatOnlyAnotherInstanceOfTheFirstFileHas() throws IOException {
+        String script = "vrrp_script s { script /bin/check }~";
+        String tracked = "priority 150 ~ track_script { s }";
+        Translation result = translate(
+                script + instance("a", tracked) + instance("b", "priority 90"),
+                script + instance("a", "priority 90") + instance("b", tracked));
+
+        assertTrue(result.text().contains("floating.a.check, floating.b.check"), result::text);
+    }
+
+    @Test
+    void masterWithoutAPriorityHasTheHighest() throws IOException {
+        Translation result = translate(instance("a", "state MASTER"), instance("a", "priority 150"));
+
+        assertEquals("255", result.maglev().keys("").get("floating.a.priority.1"));
     }
 }
