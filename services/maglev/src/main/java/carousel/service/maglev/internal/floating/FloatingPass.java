@@ -23,6 +23,7 @@ import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
 import carousel.service.maglev.internal.reconcile.Problem;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -305,9 +306,11 @@ final class FloatingPass {
         if (hop != null && place.ownAddress().isPresent()) {
             standbyHops.put(ip, hop);
         }
-        if (!isLeased(address)) {
+        // The kernel never sees a unicast neighbour solicitation for a balanced address, because ICMP is diverted.
+        if (!isLeased(address) || (address.isBalanced() && ip instanceof Inet6Address)) {
             memory.ports.answerFor(place, ip);
-        } else {
+        }
+        if (isLeased(address)) {
             Lease lease = Lease.of(ip, address.prefixLength(), place);
             boolean wasMissing = lease(lease, place, slot);
             if (network.needsRoute(lease, address.prefixLength())) {

@@ -115,6 +115,9 @@ final class IcmpInput {
             quoted = Protocol.isIcmp(packet.flow.protocol)
                     ? service
                     : tables.services().find(packet.flow);
+            if (quoted == null && tables.services().sharesAddressWithHost(service) && !packet.isTrace) {
+                return output.sendToHost(packet, sender); // The host needs it, for example to learn a path MTU.
+            }
             reason = quoted == null ? DropReason.ICMP_INNER_MISMATCH : null;
         }
         if (quoted == null || reason != null) {

@@ -108,6 +108,18 @@ final class PacketOutput {
             }
             nextHop = isV6 ? LOOPBACK_V6 : LOOPBACK_V4;
         }
+        return transmitMarked(packet, nextHop, sender);
+    }
+
+    /** Passes the packet to this host's own protocol stack. */
+    Disposition sendToHost(PacketContext packet, PacketSender sender) {
+        return transmitMarked(packet, packet.flow.isV6 ? LOOPBACK_V6 : LOOPBACK_V4, sender)
+                ? Disposition.FORWARDED
+                : packet.drop(DropReason.TX_ERROR);
+    }
+
+    private static boolean transmitMarked(PacketContext packet, PackedAddress nextHop, PacketSender sender) {
+        boolean isV6 = packet.flow.isV6;
         ByteBuffer bytes = packet.bytes;
         int start = packet.start;
         bytes.putShort(start, (short) (bytes.getShort(start) | (Backend.DIRECT_MARK << (isV6 ? 4 : 0))));

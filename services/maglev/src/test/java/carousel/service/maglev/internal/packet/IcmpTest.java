@@ -9,6 +9,7 @@ import carousel.api.maglev.Backend;
 import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.Verdict;
+import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.Echo;
 import carousel.api.maglev.VirtualAddress.FlowKey;
 import carousel.service.maglev.internal.plane.MemoryPlane;
@@ -161,5 +162,30 @@ class IcmpTest {
         assertEquals(
                 DropReason.ICMP_INNER_MISMATCH,
                 plane.accept(Packets.icmp(ROUTER, "10.99.0.1", 3, 2, 0, packet)).dropped());
+    }
+
+    @Test
+    void errorForAnotherPortGoesToTheHostOnlyIfThatServesIt() throws IOException {
+        ByteBuffer response = Packets.tcp(States.VIP, 22, "10.9.1.5", 4000, Packets.ACK);
+        ByteBuffer error = Packets.icmp(ROUTER, States.VIP, 3, 4, 1400, response.limit(28));
+        assertEquals(
+                DropReason.ICMP_INNER_MISMATCH, plane.accept(error.duplicate()).dropped());
+
+        states.addresses.add(new VirtualAddress(
+                "open",
+                Packets.address(States.VIP),
+                6,
+                81,
+                "all",
+                FlowKey.FIVE_TUPLE,
+                true,
+                true,
+                Echo.REPLY,
+                null,
+                true));
+        plane.install(states.build());
+        ByteBuffer sent = sent(error.duplicate());
+        assertEquals(Backend.DIRECT_MARK, sent.get(1));
+        assertEquals(error.position(20), sent.position(20));
     }
 }

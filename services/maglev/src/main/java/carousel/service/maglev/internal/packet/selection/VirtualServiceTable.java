@@ -100,4 +100,15 @@ public final class VirtualServiceTable {
         }
         return null;
     }
+
+    /** Returns whether the host gets the other ports of the service's address. */
+    public boolean sharesAddressWithHost(VirtualService service) {
+        for (VirtualService other : all) {
+            if (other.address().otherPortsLocal()
+                    && other.address().address().equals(service.address().address())) {
+                return true;
+            }
+        }
+        return false;
+    }
 }
