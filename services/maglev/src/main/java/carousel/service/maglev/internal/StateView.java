@@ -84,7 +84,7 @@ final class StateView {
 
     /** Returns the readiness of an address, which for a floating one includes what prevents the node from owning it. */
     private AddressReadiness.Status readinessOf(VirtualAddress service) {
-        AddressReadiness.Status forwarding = readiness.of(service.address());
+        AddressReadiness.Status forwarding = readiness.of(service);
         return FloatingView.obstacle(report.floating(), service.address())
                 .filter(reason -> forwarding.level() == AddressReadiness.Level.READY)
                 .map(AddressReadiness.Status::blocked)

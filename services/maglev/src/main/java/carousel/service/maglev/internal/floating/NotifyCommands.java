@@ -69,9 +69,9 @@ final class NotifyCommands {
     synchronized void configure(Map<String, String> fileKeys) {
         Map<String, Map<String, String>> byName = new TreeMap<>();
         fileKeys.forEach((key, value) -> {
-            // A key without a further dot is the command of a health check.
+            // A key without a further dot is the command of a health check, and so is one that ends with "quoted".
             int dot = key.startsWith(PREFIX) ? key.indexOf('.', PREFIX.length()) : -1;
-            if (dot >= 0) {
+            if (dot >= 0 && !key.endsWith(".quoted")) {
                 byName.computeIfAbsent(key.substring(PREFIX.length(), dot), name -> new TreeMap<>())
                         .put(key.substring(dot + 1), value);
             }

@@ -47,6 +47,8 @@ public final class AddressReadiness {
         }
     }
 
+    private static final Status NO_BACKEND = Status.blocked("No backend is up. Repair or enable a backend.");
+
     private final ForwardingState state;
     private final MaglevSettings configuration;
     private final Map<String, HealthFinding> findings;
@@ -103,7 +105,7 @@ public final class AddressReadiness {
         return serving.stream()
                 .map(pool -> byPool.computeIfAbsent(pool.name(), name -> of(pool)))
                 .min(Comparator.comparing(Status::level))
-                .orElse(Status.blocked("No backend is up. Repair or enable a backend."));
+                .orElse(NO_BACKEND);
     }
 
     private Status of(Pool pool) {
@@ -151,6 +153,15 @@ public final class AddressReadiness {
         return addresses.getOrDefault(address, Status.blocked("This node does not balance the address."));
     }
 
+    /** Returns the readiness of one port. Unlike that of its address, it is blocked if its own pool is down. */
+    public Status of(VirtualAddress service) {
+        Status status = of(service.address());
+        return status.level() != Level.BLOCKED
+                        && servingPool(state.poolOf(service)).isEmpty()
+                ? NO_BACKEND
+                : status;
+    }
+
     /** Returns what suggests that the firewall drops the packets of an address that is otherwise ready. */
     public Evidence firewall(InetAddress address) {
         return of(address).level() == Level.READY ? firewall.getOrDefault(address, Evidence.NONE) : Evidence.NONE;
@@ -190,6 +201,11 @@ public final class AddressReadiness {
                 problems.add(new Problem(AddressText.of(address), "Not served by this node. " + status.reason()));
             }
         });
+        for (VirtualAddress service : state.addresses()) {
+            if (!of(service).equals(of(service.address()))) {
+                problems.add(new Problem("vip " + service.name(), "Not served. " + NO_BACKEND.reason()));
+            }
+        }
         for (String name : configuration.pools().keySet()) {
             Optional.ofNullable(state.pools().get(name))
                     .flatMap(this::unprovenPath)

@@ -346,4 +346,22 @@ class ClusterTest {
         loop.advanceMillis(5_000);
         assertEquals(5, passes.size());
     }
+
+    @Test
+    void portWithoutBackendsIsNotReadyAlthoughItsAddressIs() {
+        cluster.start();
+        node(1).set("vip.tls.addr", "192.0.2.10");
+        node(1).set("vip.tls.port", "443");
+        node(1).set("pool.tls.backend.10.77.0.11.state", "disabled");
+        loop.advanceMillis(6_500);
+        AddressReadiness readiness = node(1).condition().readiness();
+        assertEquals(
+                List.of("tls BLOCKED", "web READY"),
+                readiness.state().addresses().stream()
+                        .map(service ->
+                                service.name() + " " + readiness.of(service).level())
+                        .sorted()
+                        .toList());
+        assertTrue(node(1).condition().problems().toString().contains("vip tls"));
+    }
 }
