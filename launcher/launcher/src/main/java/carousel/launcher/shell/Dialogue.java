@@ -132,13 +132,13 @@ final class Dialogue {
     }
 
     /** Deletes the edited file at the end of a command, unless the user's work would be lost. */
-    void finish(boolean hasSucceeded, OutputStream errors) throws IOException {
+    void finish(boolean isApplied, OutputStream errors) throws IOException {
         Path edited = file;
         file = null;
         if (edited == null) {
             return;
         }
-        if (!hasSucceeded && Files.isRegularFile(edited) && !Arrays.equals(original, read(edited))) {
+        if (!isApplied && Files.isRegularFile(edited) && !Arrays.equals(original, read(edited))) {
             print(errors, "Your edit is kept in " + edited + ".");
             return;
         }

@@ -98,7 +98,7 @@ public final class ShellConnection implements AutoCloseable {
             return status;
         } finally {
             if (dialogue != null) {
-                dialogue.finish(status == 0, errors);
+                dialogue.finish(status == 0 && !line.contains("--dry-run"), errors);
             }
         }
     }

@@ -51,7 +51,11 @@ final class ChangeCommands {
         options = new ChangeOptions(line.has("--dry-run"), line.has("--force"), line.has("--overwrite"));
     }
 
-    void run() throws ClusterException, CommandFailure {
+    /** @param modeNotes describe the maintenance modes, which matter to a change of the applications */
+    void run(List<String> modeNotes) throws ClusterException, CommandFailure {
+        if (List.of("apply", "edit", "rollback").contains(line.subcommand())) {
+            modeNotes.forEach(this::print);
+        }
         List<String> operands = line.operands();
         int localId = node.participant().nodeId();
         ChangeResult result = switch (line.subcommand()) {

@@ -62,7 +62,7 @@ public final class ClusterCommand {
                 case "history" -> new HistoryCommands(context).history();
                 case "diff" -> new HistoryCommands(context).diff();
                 case "backup" -> new HistoryCommands(context).backup();
-                default -> new ChangeCommands(context).run();
+                default -> new ChangeCommands(context).run(maintenance.previewNotes());
             }
         } catch (ClusterException e) {
             throw new CommandFailure(ClusterSyntax.printable(e.reason()));

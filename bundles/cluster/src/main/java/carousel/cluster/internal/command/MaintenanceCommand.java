@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;
+import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
 import carousel.api.sam.SingletonStatus;
@@ -13,6 +14,7 @@ import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.text.log.Futures;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -150,5 +152,19 @@ public final class MaintenanceCommand {
                 () -> new CommandFailure("The node did not respond within " + TIMEOUT.toSeconds()
                         + " s. The change may still take effect. Check \"carousel cluster status\"."),
                 interrupt -> new CommandFailure("The command was interrupted. The change may still take effect."));
+    }
+
+    /** Returns how the present modes alter the effects that the preview of a configuration change lists. */
+    List<String> previewNotes() {
+        Maintenance service = maintenance;
+        MaintenanceState state = service == null ? MaintenanceState.NONE : service.state();
+        List<String> notes = new ArrayList<>();
+        state.frozen()
+                .forEach(name -> notes.add(
+                        "Note: singleton " + name + " is frozen, so it starts or restarts only after \"unfreeze\"."));
+        state.disabled()
+                .forEach(name ->
+                        notes.add("Note: singleton " + name + " is disabled, so it starts only after \"enable\"."));
+        return notes;
     }
 }
