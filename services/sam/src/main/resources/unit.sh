@@ -27,7 +27,10 @@ is_inactive() {
 
 # With KillMode=process, an inactive unit can still have processes.
 is_gone() {
-    read_state && is_inactive || return
+    read_state && is_inactive && has_no_processes
+}
+
+has_no_processes() {
     [ -n "$unit_cgroup" ] || return 0
     ! grep -qrs --include=cgroup.procs . \
         "/sys/fs/cgroup$unit_cgroup" "/sys/fs/cgroup/unified$unit_cgroup" "/sys/fs/cgroup/systemd$unit_cgroup"
@@ -86,6 +89,9 @@ run_unit() {
                 echo "$unit is $active with the result $result. See \"journalctl -u $unit\"."
                 [ "$result" = success ] || exit 3
                 exit 0
+            elif [ "$sub" = exited ] && [ -z "$job" ] && has_no_processes; then
+                echo "$unit has no processes. It is active only because of RemainAfterExit."
+                exit 3
             elif [ $delay != 1 ] && [ "$active" = active ] && [ -z "$job" ]; then
                 echo "$guard" > "$files.ready"
                 delay=1

@@ -15,6 +15,7 @@ import carousel.service.sam.internal.application.DeferredApplication;
 import carousel.service.sam.internal.application.Instance;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.SupervisorContext;
+import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.io.Child;
@@ -63,6 +64,9 @@ final class Supervisor implements ChildAcceptor {
     /** The rejected applications whose settings are valid, but need something that this host lacks. */
     private final Map<String, DeferredApplication> deferred = new HashMap<>();
 
+    /** Watches the units of the deferred applications that have no supervised predecessor. */
+    private final Map<Application, UnitWatch> deferredUnits = new HashMap<>();
+
     /** The deferred applications that were stopped, and so must not start when the host is ready. */
     private final Set<String> held = new HashSet<>();
 
@@ -77,11 +81,19 @@ final class Supervisor implements ChildAcceptor {
     }
 
     private void poll() {
-        if (!applications.isEmpty()) {
+        if (!applications.isEmpty() || !deferred.isEmpty()) {
             pollTimer.start(POLL_INTERVAL_NANOS);
         }
         applications.keySet().forEach(context.host()::trimOutput);
         applications().forEach(SupervisedApplication::poll);
+        List<Application> waiting = deferred.values().stream()
+                .map(DeferredApplication::settings)
+                .filter(settings -> !applications.containsKey(settings.name()))
+                .toList();
+        deferredUnits.keySet().retainAll(waiting);
+        waiting.forEach(settings -> deferredUnits
+                .computeIfAbsent(settings, unused -> new UnitWatch(settings, context))
+                .poll(false));
     }
 
     // ---- corosync.conf
@@ -126,6 +138,9 @@ final class Supervisor implements ChildAcceptor {
     private void defer(Application application, String problem) {
         String name = application.name();
         deferred.put(name, new DeferredApplication(application, problem, context, () -> retry(name)));
+        if (!pollTimer.isRunning()) {
+            pollTimer.start(POLL_INTERVAL_NANOS);
+        }
     }
 
     private void cancelRetries() {
@@ -167,6 +182,9 @@ final class Supervisor implements ChildAcceptor {
                 : successor.equals(wanted);
         if (isUnchanged) {
             if (running != null && successor == null) {
+                if (!application.user().isEmpty()) {
+                    var unused = context.host().problem(application); // looks the user up again
+                }
                 running.retryFailedStart();
             }
             return null;
@@ -368,6 +386,7 @@ final class Supervisor implements ChildAcceptor {
             }
             problems.addAll(application.problems());
         });
+        deferredUnits.values().forEach(unit -> problems.addAll(unit.problems()));
         return problems;
     }
 

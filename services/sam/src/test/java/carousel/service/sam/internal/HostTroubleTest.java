@@ -196,4 +196,24 @@ class HostTroubleTest {
         machine.loop.advanceMillis(30_000);
         assertEquals(List.of(), problemKinds());
     }
+
+    @Test
+    void reportsAnApplicationThatNeverBecomesHealthy() {
+        machine.isHealthy = false;
+        configure(FIRST.withHealth(new Health.Command(List.of("check")), 1000));
+        machine.loop.advanceMillis(59_000);
+        assertEquals(List.of(), problemKinds());
+        machine.loop.advanceMillis(2000);
+        assertEquals(List.of("application_unhealthy"), problemKinds());
+        machine.isHealthy = true;
+        machine.loop.advanceMillis(1000);
+        assertEquals(List.of(), problemKinds());
+    }
+
+    @Test
+    void stopsAStrayUnitAlsoWhileItsApplicationLacksAProgram() {
+        machine.isUnitRunning = true;
+        configureWithoutProgram(Application.ofUnit("app", "nginx.service").asSingleton());
+        assertFalse(machine.isUnitRunning);
+    }
 }

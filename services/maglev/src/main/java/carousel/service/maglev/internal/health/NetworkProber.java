@@ -3,6 +3,7 @@ package carousel.service.maglev.internal.health;
 import carousel.api.config.AddressText;
 import carousel.api.process.ThreadPools;
 import carousel.service.maglev.internal.host.HostAddresses;
+import carousel.text.process.Shortages;
 import carousel.text.process.CommandArguments;
 import carousel.text.process.Program;
 import java.io.IOException;
@@ -194,7 +195,7 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
         } catch (PathNetwork.UnavailableException e) {
             return CompletableFuture.completedFuture(CheckResult.unavailable(String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {
-            return CompletableFuture.completedFuture(CheckResult.failed(String.valueOf(e.getMessage())));
+            return CompletableFuture.completedFuture(resultOf(e));
         }
     }
 
@@ -212,8 +213,14 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
                     ? CheckResult.PASSED
                     : CheckResult.failed("no response to a ping");
         } catch (IOException e) {
-            return CheckResult.failed(String.valueOf(e.getMessage()));
+            return resultOf(e);
         }
+    }
+
+    private static CheckResult resultOf(Exception failure) {
+        return Shortages.in(failure)
+                .map(CheckResult::unavailable)
+                .orElseGet(() -> CheckResult.failed(String.valueOf(failure.getMessage())));
     }
 
     private CheckResult runCommand(Probe probe) {

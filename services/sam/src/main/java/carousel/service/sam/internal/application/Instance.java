@@ -33,6 +33,12 @@ public final class Instance {
     /** The period of the checks that wait for a systemd unit without a health check to become active. */
     private static final long UNIT_PROBE_MILLIS = 100;
 
+    /** After this time, an instance that has never passed a health check is reported. */
+    private static final long SLOW_START_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A singleton that exits successfully within this time has probably only started a daemon. */
+    private static final long QUICK_EXIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final String NO_QUORUM = "was stopped because quorum was lost";
 
     /** The application that this instance belongs to. */
@@ -77,6 +83,7 @@ public final class Instance {
     private long killNanos;
     private long probedNanos;
     private boolean isProbing;
+    private boolean failsWhileFrozen;
     private String checkProblem = "";
     private ExitReport report = ExitReport.NONE;
 
@@ -132,6 +139,15 @@ public final class Instance {
                             + " processes running, which were killed. Keep it in the foreground, as nginx does with"
                             + " -g \"daemon off;\", or name its systemd service with the key unit.",
                     settings.name());
+        } else if (isUnrequested
+                && settings.isSingleton()
+                && settings.unit().isEmpty()
+                && process.exitValue() == 0
+                && loop.nanoTime() - startedNanos < QUICK_EXIT_NANOS) {
+            LOG.warn(
+                    "The command of singleton {} exited with status 0 right after its start. If it asks systemd to"
+                            + " start a daemon, that daemon now runs unsupervised. Name its service with the key unit.",
+                    settings.name());
         } else if (report.leftovers() > 0) {
             LOG.info(
                     "Application {} left {} processes running, which were killed.",
@@ -157,7 +173,7 @@ public final class Instance {
                     "It does not restart or move until they are gone. Check its disks, or reboot the node."));
         }
         if (checkProblem.isEmpty()) {
-            return List.of();
+            return isStopping ? List.of() : healthProblems();
         }
         return List.of(new Problem(
                 Severity.WARNING,
@@ -165,6 +181,24 @@ public final class Instance {
                 settings.name(),
                 "The health check of application " + settings.name() + " cannot be run: " + checkProblem + ".",
                 "The node notices no failure other than an exit until you correct this."));
+    }
+
+    /** Returns a problem if the checks fail and nothing restarts the instance for it. */
+    private List<Problem> healthProblems() {
+        if (failsWhileFrozen) {
+            return List.of(unhealthy("is frozen and fails its health checks", "Unfreeze it to have it restarted."));
+        }
+        if (!wasReady && isProbed() && loop.nanoTime() - startedNanos > SLOW_START_NANOS) {
+            return List.of(unhealthy(
+                    "has passed no health check since its start",
+                    "Read its output, and set start_timeout so that the node restarts it."));
+        }
+        return List.of();
+    }
+
+    private Problem unhealthy(String symptom, String advice) {
+        String message = "Application " + settings.name() + " " + symptom + ".";
+        return new Problem(Severity.WARNING, "application_unhealthy", settings.name(), message, advice);
     }
 
     /** Starts the health checks and the start timeout of a new process. */
@@ -308,6 +342,7 @@ public final class Instance {
     }
 
     private void resetDeadline(long millis) {
+        failsWhileFrozen = false;
         if (settings.intervalMillis() > 0) {
             deadline.start(TimeUnit.MILLISECONDS.toNanos(millis));
         }
@@ -394,6 +429,7 @@ public final class Instance {
         if (isStopping) {
             kill();
         } else if (owner.isFrozen()) {
+            failsWhileFrozen = true;
             owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine
             deadline.start(TimeUnit.MILLISECONDS.toNanos(
                     wasReady ? settings.intervalMillis() : settings.startTimeoutMillis()));

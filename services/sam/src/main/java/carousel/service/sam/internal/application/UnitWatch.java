@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Watches a systemd unit that may run only when the supervisor starts it: stops other copies, and warns if systemd would
  * start the unit by itself. Use only on the supervisor's event loop.
  */
-final class UnitWatch {
+public final class UnitWatch {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final int POLLS_PER_STRAY_CHECK = 2;
     private static final int POLLS_PER_AUTOSTART_CHECK = 30;
@@ -27,13 +27,13 @@ final class UnitWatch {
     /** The latest warning about a copy, so that a lasting fault is logged once. */
     private String strayWarning = "";
 
-    UnitWatch(Application settings, SupervisorContext context) {
+    public UnitWatch(Application settings, SupervisorContext context) {
         this.settings = settings;
         this.context = context;
     }
 
     /** Runs the checks that are due. Call it once per second. */
-    void poll(boolean hasInstance) {
+    public void poll(boolean hasInstance) {
         if (settings.unit().isEmpty() || !(settings.isSingleton() || settings.needsQuorum())) {
             return;
         }
@@ -78,7 +78,7 @@ final class UnitWatch {
         strayWarning = warning;
     }
 
-    List<Problem> problems() {
+    public List<Problem> problems() {
         return autostart.isEmpty()
                 ? List.of()
                 : List.of(new Problem(

@@ -45,6 +45,10 @@ public final class ConfigurationSection {
                     throw new IllegalArgumentException(
                             "it requires quorum, but no quorum provider is configured; set quorum.provider to corosync_votequorum");
                 }
+                if (application.isSingleton() && startsSystemService(application.command())) {
+                    throw new IllegalArgumentException("its command starts a system service, which would keep running"
+                            + " after the singleton has moved; name that service with the key unit instead");
+                }
                 if (!application.unit().isEmpty() && !units.add(application.unit())) {
                     throw new IllegalArgumentException("another application has the same unit");
                 }
@@ -57,8 +61,15 @@ public final class ConfigurationSection {
         return new SamConfiguration(applications, rejected);
     }
 
+    private static boolean startsSystemService(List<String> command) {
+        return !command.isEmpty()
+                && command.get(0).matches("(.*/)?(systemctl|service|invoke-rc\\.d)|/etc/(rc\\.d/)?init\\.d/.*")
+                && (command.contains("start") || command.contains("restart"));
+    }
+
     private static String name(int number, Map<String, String> keys) {
-        return keys.getOrDefault("name", "number " + (number + 1));
+        // With its intended name, a running application counts as rejected and not as removed.
+        return keys.getOrDefault("name", MisspeltKeys.nameIn(keys).orElse("number " + (number + 1)));
     }
 
     /** Returns the error of each application that has a misspelt key, by name. */

@@ -2,6 +2,8 @@ package carousel.service.sam.internal.config;
 
 import carousel.text.value.Spelling;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -30,8 +32,20 @@ final class MisspeltKeys {
                 reject("key", key, KEYS);
             } else {
                 reject("section", key.substring(0, dot), SECTIONS);
+                if (!SECTIONS.contains(key.substring(0, dot))) {
+                    reject("key", key, KEYS); // such as memory.max
+                }
             }
         }
+    }
+
+    /** Returns the value of the key that is a misspelling of {@code name}, if there is one. */
+    static Optional<String> nameIn(Map<String, String> keys) {
+        return new TreeSet<>(keys.keySet())
+                .stream()
+                        .filter(key -> !KEYS.contains(key) && "name".equals(Spelling.nearest(key, KEYS)))
+                        .findFirst()
+                        .map(keys::get);
     }
 
     private static void reject(String kind, String name, Set<String> known) {

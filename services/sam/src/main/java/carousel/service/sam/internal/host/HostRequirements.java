@@ -38,7 +38,7 @@ public final class HostRequirements {
         if (given == null && application.user().isEmpty() && hasRelativeProgram(application)) {
             return null;
         }
-        return commandProblem(application, given == null ? Path.of("/") : given);
+        return commandProblem(application, application.command(), given == null ? Path.of("/") : given);
     }
 
     static @Nullable String unitProblem(Application application) {
@@ -46,12 +46,11 @@ public final class HostRequirements {
     }
 
     private static boolean hasRelativeProgram(Application application) {
-        return programs(application).stream().anyMatch(program -> program.indexOf('/') > 0);
+        return programs(application, application.command()).stream().anyMatch(program -> program.indexOf('/') > 0);
     }
 
-    private static List<String> programs(Application application) {
-        List<String> programs =
-                new ArrayList<>(application.command().stream().limit(1).toList());
+    private static List<String> programs(Application application, List<String> arguments) {
+        List<String> programs = new ArrayList<>(arguments.stream().limit(1).toList());
         if (application.health() instanceof Health.Command command) {
             programs.add(command.commandLine().get(0));
         }
@@ -68,7 +67,7 @@ public final class HostRequirements {
     }
 
     /** Checks the programs and the working directory. {@code base} is the directory in which they run. */
-    static @Nullable String commandProblem(Application application, Path base) {
+    static @Nullable String commandProblem(Application application, List<String> arguments, Path base) {
         if (!isEncodable(application, PROCESS_ENCODING)) {
             return "its settings contain characters that the node's encoding " + PROCESS_ENCODING + " cannot"
                     + " represent; start the node with LC_ALL=C.UTF-8";
@@ -81,7 +80,7 @@ public final class HostRequirements {
         if (workingDirectory != null && !Files.isExecutable(workingDirectory)) {
             return "its working directory " + workingDirectory + " is not accessible";
         }
-        for (String program : programs(application)) {
+        for (String program : programs(application, arguments)) {
             String problem = programProblem(application, base, program);
             if (problem != null) {
                 return problem;

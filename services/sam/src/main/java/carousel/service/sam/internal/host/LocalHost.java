@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -162,7 +163,17 @@ public final class LocalHost implements ProcessHost {
                 return String.valueOf(e.getMessage());
             }
         }
-        return HostRequirements.commandProblem(application, workingDirectory(application));
+        return HostRequirements.commandProblem(application, arguments(application), workingDirectory(application));
+    }
+
+    /** Returns the application's command. If an update has removed the node's Java, the present one replaces it. */
+    private List<String> arguments(Application application) {
+        List<String> arguments = new ArrayList<>(application.command());
+        if (!arguments.isEmpty() && arguments.get(0).equals(java.toString()) && !Files.exists(java)) {
+            Path selected = Path.of(System.getenv().getOrDefault("JAVA_HOME", "/usr"), "bin", "java");
+            arguments.set(0, Files.isExecutable(selected) ? selected.toString() : "java");
+        }
+        return arguments;
     }
 
     /** Returns why a program of the application cannot be run, or null. Thread-safe. */
@@ -175,7 +186,8 @@ public final class LocalHost implements ProcessHost {
     public Process start(Application application, int instance, long guardId, @Nullable Permit permit)
             throws IOException {
         // The program may have been removed since the last check.
-        String problem = HostRequirements.commandProblem(application, workingDirectory(application));
+        List<String> arguments = arguments(application);
+        String problem = HostRequirements.commandProblem(application, arguments, workingDirectory(application));
         if (problem != null) {
             throw new IOException(problem);
         }
@@ -190,11 +202,7 @@ public final class LocalHost implements ProcessHost {
         boolean isUnit = !application.unit().isEmpty();
         ProcessBuilder builder = isUnit
                 ? command(application, List.of(), units.instanceCommand(application), guardId)
-                : command(
-                        application,
-                        confinement.instancePrefix(application, guardId, instance),
-                        application.command(),
-                        guardId);
+                : command(application, confinement.instancePrefix(application, guardId, instance), arguments, guardId);
         boolean hasReaper = !isUnit && confinement.means() == Confinement.Means.SUBREAPER;
         if (hasReaper) {
             Map<String, String> environment = builder.environment();
@@ -243,7 +251,7 @@ public final class LocalHost implements ProcessHost {
         builder.command().addAll(prefix);
         Map<String, String> variables = new TreeMap<>(application.environment());
         variables.keySet().removeAll(Set.of(DIRECTORY_VARIABLE, GUARD_VARIABLE, INSTANCE_VARIABLE, TOKEN_VARIABLE));
-        if (arguments.get(0).equals(java.toString())
+        if (application.command().stream().findFirst().equals(Optional.of(java.toString()))
                 && LOCALE_VARIABLES.stream().noneMatch(variables::containsKey)) {
             useLocaleOfNode(variables);
         }
@@ -295,7 +303,8 @@ public final class LocalHost implements ProcessHost {
         return known == null ? lookUpAccount(application) : known;
     }
 
-    private Account lookUpAccount(Application application) throws IOException {
+    /** Looks the account up, and replaces the cached one. Thread-safe. */
+    Account lookUpAccount(Application application) throws IOException {
         Account account = HostRequirements.account(application);
         accounts.put(List.of(application.user(), application.group()), account);
         return account;

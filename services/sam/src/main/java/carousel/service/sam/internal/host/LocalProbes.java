@@ -4,11 +4,13 @@ import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.text.process.Program;
+import carousel.text.process.Shortages;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -23,10 +25,6 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final int MIN_SUCCESS_STATUS = 200;
     private static final int MIN_FAILURE_STATUS = 300;
-
-    /** The errors with which this host denies a socket. Java reports them only as text. */
-    private static final List<String> LOCAL_SHORTAGES =
-            List.of("Too many open files", "No buffer space available", "Cannot allocate memory");
 
     private final LocalHost host;
     private final ExecutorService threads = ThreadPools.cached("carousel-sam-probe");
@@ -108,6 +106,10 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
             String problem = host.programProblem(application, command.get(0));
             throw new IOException(problem == null ? "it " + verdict.reason() : problem);
         }
+        if (verdict.outcome() == Program.Outcome.FAILED && host.switchesUser(application)) {
+            // setpriv exits with status 1 if the user is unknown at the moment. This lookup then throws.
+            host.lookUpAccount(application);
+        }
         return verdict.outcome() == Program.Outcome.PASSED;
     }
 
@@ -116,10 +118,9 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
             return respondsWithSuccess(address, (int) application.intervalMillis());
         } catch (IOException e) {
             // Do not pass the message on, because it may contain a URL with a password.
-            for (String shortage : LOCAL_SHORTAGES) {
-                if (String.valueOf(e.getMessage()).contains(shortage)) {
-                    throw new IOException(shortage);
-                }
+            Optional<String> shortage = Shortages.in(e);
+            if (shortage.isPresent()) {
+                throw new IOException(shortage.get());
             }
             LOG.debug(
                     "The health check of {} failed: {}",

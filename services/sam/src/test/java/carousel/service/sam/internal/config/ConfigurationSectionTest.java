@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -84,11 +85,33 @@ class ConfigurationSectionTest {
         assertEquals(
                 Map.of("app", "its key singelton is unknown; correct it to singleton or remove it"),
                 readWith("singelton").rejected());
-        for (String key : List.of("usr", "USER", "qorum", "dir", "enviroment.HOME", "Environment.HOME")) {
+        for (String key : List.of("usr", "USER", "qorum", "dir", "memory.max", "enviroment.HOME", "Environment.HOME")) {
             assertEquals(List.of(), readWith(key).applications(), key);
         }
         for (String key : List.of("description", "owner", "notes.usr", "environment.usr")) {
             assertEquals(Map.of(), readWith(key).rejected(), key);
+        }
+    }
+
+    @Test
+    void rejectsAMisspeltNameKeyUnderItsIntendedName() {
+        SamConfiguration configuration =
+                read(true, Map.of("sam.application.0.nmae", "web", "sam.application.0.command", "true"));
+        assertEquals(Set.of("web"), configuration.rejected().keySet());
+    }
+
+    @Test
+    void rejectsASingletonThatOnlyStartsASystemService() {
+        for (String command :
+                List.of("systemctl start nginx", "/usr/sbin/service nginx start", "/etc/init.d/x start")) {
+            SamConfiguration configuration = read(
+                    true,
+                    Map.of(
+                            "sam.application.0.name", "web",
+                            "sam.application.0.singleton", "yes",
+                            "sam.application.0.command", command));
+            assertEquals(List.of(), configuration.applications(), command);
+            assertEquals(Set.of("web"), configuration.rejected().keySet());
         }
     }
 }
