@@ -227,7 +227,7 @@ class HostFailuresIT {
                 curl -s 127.0.0.1:9666/metrics | grep thread_shortage
 
                 $user prlimit --pid $node --nproc=1:
-                corosync-cfgtool -k 1
+                corosync-cfgtool -k 1 || true # the node may exit before it responds
                 wait $node || echo "exit status $?"
                 [ ! -e state/ready ]
                 """);

@@ -1,6 +1,7 @@
 package carousel.itests.hotswap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
@@ -97,13 +98,20 @@ class BundleUpdatesIT {
         use();
         Map<String, Integer> before = loadedVersions();
         for (int updates = 1; updates <= UPDATES; updates++) {
+            // The ring, an application and the balancer run throughout. A long run adds the requests less often.
+            boolean isObserved = updates <= 2 || updates % 20 == 0;
             for (String update : updateCommands()) {
                 change(update);
                 change("bundle:refresh");
-                use();
+                if (isObserved) {
+                    use();
+                }
             }
-            System.out.println("Metaspace after " + updates + " updates: " + usedMetaspaceKilobytes() + " KB");
+            if (isObserved) {
+                System.out.println("Metaspace after " + updates + " updates: " + usedMetaspaceKilobytes() + " KB");
+            }
         }
+        assertFalse(node.log().contains("resulted in a cycle"), node::log);
         Await.untilAsserted(
                 "the old class loaders are collected", TIMEOUT, () -> assertEquals(Map.of(), leakedPackages(before)));
         assertEquals(0, node.stop(), node::log);

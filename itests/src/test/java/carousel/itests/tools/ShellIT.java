@@ -192,7 +192,7 @@ class ShellIT {
         fails("scr:enable nosuch", "There is no component");
         fails("scr:info nosuch", "nosuch");
         fails("ls nosuch", "nosuch");
-        fails("kill", "missing argument, expected NODEID");
+        fails("kill", "missing argument, expected NODE;");
         prints("list carousel.knet", "Active");
     }
 

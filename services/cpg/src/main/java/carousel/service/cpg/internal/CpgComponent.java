@@ -38,9 +38,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Publishes the {@link Cpg} service (id 2), and joins listeners registered as OSGi services to their groups. */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cpg.class, immediate = true)
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {Cpg.class, CpgComponent.class},
+        immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cpg")
-@Capability(namespace = "osgi.service", attribute = "objectClass:List<String>=\"carousel.api.cpg.GroupRelay\"")
 public final class CpgComponent implements Cpg {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
@@ -50,7 +52,6 @@ public final class CpgComponent implements Cpg {
             ThreadPools.shared(), new ListenerBacklog(Runtime.getRuntime().maxMemory()));
 
     private final ServiceRegistration<ClusterService> registration;
-    private final ServiceRegistration<GroupRelay> relay;
 
     /** The sessions of listeners registered as OSGi services, by OSGi service id. Guarded by itself. */
     private final Map<Object, Session> whiteboard = new HashMap<>();
@@ -61,13 +62,11 @@ public final class CpgComponent implements Cpg {
     @Activate
     public CpgComponent(BundleContext bundle) {
         registration = bundle.registerService(ClusterService.class, service, null);
-        relay = bundle.registerService(GroupRelay.class, service.relay(), null);
     }
 
     /** Removes the service from the node and ends every session. */
     @Deactivate
     void deactivate() {
-        relay.unregister();
         registration.unregister();
         service.stop("The cpg service of this node stopped.", pool::shutdown);
     }
@@ -181,5 +180,27 @@ public final class CpgComponent implements Cpg {
 
     private static Object serviceId(Map<String, Object> properties) {
         return Objects.requireNonNull(properties.get(Constants.SERVICE_ID), Constants.SERVICE_ID);
+    }
+
+    /**
+     * Publishes the {@link GroupRelay} once the outer component is active. Its users also need that component, which they
+     * could not get during its own activation.
+     */
+    @Component(
+            configurationPolicy = ConfigurationPolicy.IGNORE,
+            service = {})
+    @Capability(namespace = "osgi.service", attribute = "objectClass:List<String>=\"carousel.api.cpg.GroupRelay\"")
+    public static final class Relay {
+        private final ServiceRegistration<GroupRelay> registration;
+
+        @Activate
+        public Relay(BundleContext bundle, @Reference CpgComponent cpg) {
+            registration = bundle.registerService(GroupRelay.class, cpg.service.relay(), null);
+        }
+
+        @Deactivate
+        void deactivate() {
+            registration.unregister();
+        }
     }
 }

@@ -30,7 +30,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 @Component(
         name = "carousel.service.satellite.internal.SatelliteComponent",
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ParentComponent.class, QuorumListener.class},
+        service = ParentComponent.class,
         immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=satellite")
 public final class ParentComponent implements QuorumListener, Connections.OtherServices {
@@ -38,6 +38,7 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
     private final SatelliteService service;
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<AddressSource> addressRegistration;
+    private final ServiceRegistration<QuorumListener> listenerRegistration;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Cfg cfg;
@@ -60,13 +61,15 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
         this.loop = loop;
         service = new SatelliteService(cpg, relay, this, NettyDialler::of);
         registration = bundle.registerService(ClusterService.class, service, null);
-        // Register AddressSource by hand. Declaring it in @Component would create a dependency cycle with the cfg
-        // component.
+        // Declaring these in @Component would create dependency cycles with the cfg and quorum components. SCR keeps
+        // the classes of the components in such a cycle after their bundles are updated.
         addressRegistration = bundle.registerService(AddressSource.class, new SatelliteAddresses(loop, service), null);
+        listenerRegistration = bundle.registerService(QuorumListener.class, this, null);
     }
 
     @Deactivate
     void deactivate() {
+        listenerRegistration.unregister();
         addressRegistration.unregister();
         registration.unregister();
     }
