@@ -76,10 +76,7 @@ class VrrpTranslatorTest {
         String file = "vrrp_script s { script true ~ weight 2 }~ vrrp_sync_group a { group { b c } ~ OPTION }~"
                 + instance("b", "track_script { s }~ track_interface { eth1 weight -9 }") + instance("c", "");
 
-        assertKeys(
-                "check=link_eth1",
-                "floating.a.(check|weight).*",
-                translate(file.replace("OPTION", "")));
+        assertKeys("check=link_eth1", "floating.a.(check|weight).*", translate(file.replace("OPTION", "")));
         assertKeys("weight.s=2", "floating.a.weight.s", translate(file.replace("OPTION", "track_script { s }")));
         assertKeys(
                 "check=s link_eth1, weight.s=2, weight.link_eth1=-9",
