@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 class ClusterNodeTest {
@@ -181,9 +182,14 @@ class ClusterNodeTest {
     void deprecatedPatienceSetsTimeout() {
         NodeBuilder builder =
                 Carousel.cluster("alone").members(one, two).localAddress(one).timeout(Duration.ofSeconds(30));
-        String error = String.valueOf(assertThrows(IllegalStateException.class, builder.patience(Duration.ZERO)::join)
-                .getMessage());
-        assertTrue(error.contains("did not join a ring"), error);
+        Executable waiting = () -> {
+            // On a busy host, the node may have formed its own ring before the first wait begins.
+            try (ClusterNode node = builder.patience(Duration.ZERO).join()) {
+                node.awaitMembers(2);
+            }
+        };
+        String error = assertThrows(IllegalStateException.class, waiting).toString();
+        assertTrue(error.contains("did not join a ring") || error.contains("Timed out after 0 ms"), error);
     }
 
     /** Without this check, the node would look healthy but stay alone. */
