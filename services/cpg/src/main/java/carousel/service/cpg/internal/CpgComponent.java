@@ -37,11 +37,8 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes the {@link Cpg} service (id 2), and joins listeners registered as OSGi services to their groups. */
-@Component(
-        configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {Cpg.class, CpgComponent.class},
-        immediate = true)
+/** Implements the {@link Cpg} service (id 2), and joins listeners registered as OSGi services to their groups. */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = CpgComponent.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cpg")
 public final class CpgComponent implements Cpg {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
@@ -183,24 +180,29 @@ public final class CpgComponent implements Cpg {
     }
 
     /**
-     * Publishes the {@link GroupRelay} once the outer component is active. Its users also need that component, which they
-     * could not get during its own activation.
+     * Publishes the API once the outer component is active. Users of the {@link GroupRelay} also need {@link Cpg}, which
+     * they could not get during that activation. No registration may also name an internal class: the framework would
+     * hide it from a caller that has its own copy of that class, such as a test with this bundle on its class path.
      */
     @Component(
             configurationPolicy = ConfigurationPolicy.IGNORE,
             service = {})
+    @Capability(namespace = "osgi.service", attribute = "objectClass:List<String>=\"carousel.api.cpg.Cpg\"")
     @Capability(namespace = "osgi.service", attribute = "objectClass:List<String>=\"carousel.api.cpg.GroupRelay\"")
-    public static final class Relay {
-        private final ServiceRegistration<GroupRelay> registration;
+    public static final class Publisher {
+        private final ServiceRegistration<Cpg> cpg;
+        private final ServiceRegistration<GroupRelay> relay;
 
         @Activate
-        public Relay(BundleContext bundle, @Reference CpgComponent cpg) {
-            registration = bundle.registerService(GroupRelay.class, cpg.service.relay(), null);
+        public Publisher(BundleContext bundle, @Reference CpgComponent component) {
+            cpg = bundle.registerService(Cpg.class, component, null);
+            relay = bundle.registerService(GroupRelay.class, component.service.relay(), null);
         }
 
         @Deactivate
         void deactivate() {
-            registration.unregister();
+            relay.unregister();
+            cpg.unregister();
         }
     }
 }
