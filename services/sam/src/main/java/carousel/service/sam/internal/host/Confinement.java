@@ -48,6 +48,7 @@ final class Confinement {
             172);
 
     enum Means {
+        /** A subreaper is added if it can run, for processes that a login session moves to another cgroup. */
         CGROUP,
         SUBREAPER,
         /** Only the process group and the environment identify the processes, but they get ordinary limits. */
@@ -67,6 +68,7 @@ final class Confinement {
 
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private @Nullable Means chosen;
+    private boolean canReap;
 
     Confinement(Path startScript, Path reaperScript, @Nullable ApplicationCgroups cgroups) {
         this.startScript = startScript;
@@ -81,6 +83,11 @@ final class Confinement {
         return chosen;
     }
 
+    /** Returns whether the instances run below a subreaper. */
+    synchronized boolean hasReaper() throws IOException {
+        return means() != Means.NONE && canReap;
+    }
+
     private Means choose() throws IOException {
         String consequence = "A process that starts a session and changes its environment can outlive its application.";
         if (!probe(List.of("env", "-S", "true")).succeeded()) {
@@ -89,20 +96,26 @@ final class Confinement {
                     consequence);
             return Means.NONE;
         }
+        List<String> command = new ArrayList<>(List.of("env"));
+        command.addAll(reaperCommand());
+        command.add("true");
+        canReap = PRCTL.containsKey(System.getProperty("os.arch"))
+                && probe(command).succeeded();
         String reason = "this host has no cgroup v2";
         if (cgroups != null) {
             try {
                 cgroups.open();
                 LOG.info("Applications run in cgroups below {}.", cgroups.directory());
+                if (!canReap) {
+                    LOG.warn("The subreaper cannot run, so a process that opens a login session, as \"su -\" does, can"
+                            + " outlive its application. Install Perl.");
+                }
                 return Means.CGROUP;
             } catch (IOException e) {
                 reason = String.valueOf(e.getMessage());
             }
         }
-        List<String> command = new ArrayList<>(List.of("env"));
-        command.addAll(reaperCommand());
-        command.add("true");
-        if (PRCTL.containsKey(System.getProperty("os.arch")) && probe(command).succeeded()) {
+        if (canReap) {
             LOG.info("Applications run below a subreaper instead of in cgroups, because {}.", reason);
             return Means.SUBREAPER;
         }
@@ -141,7 +154,7 @@ final class Confinement {
         ResourceLimits limits = application.limits();
         checkLimit(application, limits.memoryBytes() > 0, "memory_max", cgroup != null && cgroup.has("memory.max"));
         checkLimit(application, limits.tasks() > 0, "tasks_max", cgroup != null && cgroup.has("pids.max"));
-        List<String> prefix = new ArrayList<>(means() == Means.SUBREAPER ? reaperCommand() : List.of());
+        List<String> prefix = new ArrayList<>(hasReaper() ? reaperCommand() : List.of());
         prefix.addAll(startCommand(cgroup));
         return prefix;
     }
@@ -186,16 +199,17 @@ final class Confinement {
     }
 
     ExitReport inspect(String name, long guardId, int instance, Process process) {
+        int reapedLeftovers = 0;
         if (process instanceof ReapedProcess reaped) {
             reaped.killWithoutReaper();
-            return new ExitReport(reaped.leftovers(), false, false);
+            reapedLeftovers = reaped.leftovers();
         }
         if (cgroups == null) {
-            return ExitReport.NONE;
+            return new ExitReport(reapedLeftovers, false, false);
         }
         Cgroup cgroup = cgroups.instance(name, guardId, instance);
         return new ExitReport(
-                cgroup.allProcesses().size(),
+                Math.max(reapedLeftovers, cgroup.allProcesses().size()),
                 cgroup.count("memory.events", "oom_kill") > 0,
                 cgroup.count("pids.events", "max") > 0);
     }

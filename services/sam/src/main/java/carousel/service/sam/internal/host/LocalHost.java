@@ -203,7 +203,7 @@ public final class LocalHost implements ProcessHost {
         ProcessBuilder builder = isUnit
                 ? command(application, List.of(), units.instanceCommand(application), guardId)
                 : command(application, confinement.instancePrefix(application, guardId, instance), arguments, guardId);
-        boolean hasReaper = !isUnit && confinement.means() == Confinement.Means.SUBREAPER;
+        boolean hasReaper = !isUnit && confinement.hasReaper();
         if (hasReaper) {
             Map<String, String> environment = builder.environment();
             environment.put(LeftoverProcesses.REAPER_VARIABLE, environment.remove(GUARD_VARIABLE));
