@@ -24,9 +24,8 @@ public interface ProcessControl {
      * Enables real-time round-robin scheduling for the calling thread, and for the JVM threads that it waits for during
      * garbage collection.
      *
-     * <p>The JIT compilers and the JVM's other support threads share locks with the caller, so they get a low
-     * real-time priority, within a budget of CPU time. No other thread is affected, including threads that the caller
-     * starts.
+     * <p>The quick JIT compiler and the JVM's housekeeping threads share locks with the caller, so they get the same
+     * priority. No other thread is affected, including threads that the caller starts.
      *
      * @return the priority that was set, which is the system's maximum
      * @throws SchedulingRefusedException if the system denies real-time scheduling

@@ -118,12 +118,6 @@ final class LibC {
 
     static native int sched_get_priority_max(int policy);
 
-    /** See clock_gettime(2); the array receives the seconds and the nanoseconds. */
-    static native int clock_gettime(int clockId, long[] time);
-
-    /** See clock_nanosleep(2); returns the error number instead of setting errno. */
-    static native int clock_nanosleep(int clockId, int flags, long[] time, long remainder);
-
     static native int setpriority(int which, int who, int nice);
 
     /** See getaddrinfo(3); returns the error code instead of setting errno. */

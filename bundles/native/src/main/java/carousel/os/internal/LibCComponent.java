@@ -11,7 +11,6 @@ import carousel.api.os.Watchdogs;
 import carousel.api.transport.SocketMarks;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -54,19 +53,17 @@ public final class LibCComponent {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
-    private @Nullable LibCProcessControl processControl;
 
     @Activate
     public LibCComponent(BundleContext context) {
         try {
             SocketErrors socketErrors = new LibCSocketErrors();
             LocalDatagrams localDatagrams = new LibCLocalDatagrams();
-            LibCProcessControl control = new LibCProcessControl();
+            ProcessControl control = new LibCProcessControl();
             LocalSockets localSockets = new LibCLocalSockets();
             SharedMemory sharedMemory = new LibCSharedMemory();
             HostNames hostNames = new LibCHostNames();
             VirtualInterfaces virtualInterfaces = new LibCVirtualInterfaces();
-            processControl = control;
             registrations.add(context.registerService(SocketErrors.class, socketErrors, null));
             registrations.add(context.registerService(LocalDatagrams.class, localDatagrams, null));
             registrations.add(context.registerService(ProcessControl.class, control, null));
@@ -85,9 +82,6 @@ public final class LibCComponent {
     @Deactivate
     void deactivate() {
         registrations.forEach(ServiceRegistration::unregister);
-        if (processControl != null) {
-            processControl.close();
-        }
     }
 
     private static String reason(Throwable error) {

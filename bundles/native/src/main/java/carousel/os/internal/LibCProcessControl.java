@@ -4,13 +4,12 @@ import carousel.api.os.ProcessControl;
 import carousel.api.os.SystemCallException;
 import com.sun.jna.Native;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** Controls memory locking and scheduling with mlockall, sched_setscheduler and setpriority. */
-final class LibCProcessControl extends LibCUser implements ProcessControl, AutoCloseable {
+final class LibCProcessControl extends LibCUser implements ProcessControl {
     private static final int MCL_CURRENT = 1;
     private static final int MCL_FUTURE = 2;
     /** Makes mlockall lock each page only when it is first touched. Requires Linux 4.4. */
@@ -21,7 +20,6 @@ final class LibCProcessControl extends LibCUser implements ProcessControl, AutoC
     private static final int CAP_IPC_LOCK = 14;
     private static final int HEXADECIMAL = 16;
 
-    private static final int SCHED_OTHER = 0;
     private static final int SCHED_RR = 2;
     /** Threads and processes started by a real-time thread get normal scheduling. */
     private static final int SCHED_RESET_ON_FORK = 0x40000000;
@@ -30,12 +28,25 @@ final class LibCProcessControl extends LibCUser implements ProcessControl, AutoC
     private static final int CALLING_THREAD = 0;
     private static final int ESRCH = 3;
 
+    /**
+     * The HotSpot threads that the event loop waits for, and that run no application code. The JVM's locks have no
+     * priority inheritance. These threads get the loop's own priority, because the loop may spin while it waits: with a
+     * lower one, nodes that share their CPUs could starve them forever. The optimising compiler is left out, because it
+     * can be busy for many seconds.
+     */
+    private static final List<String> JVM_THREADS = List.of(
+            "VM Thread",
+            "GC Thread",
+            "C1 CompilerThre",
+            "Sweeper thread",
+            "Service Thread",
+            "Monitor Deflati",
+            "Reference Handl",
+            "VM Periodic Tas");
+
     private static final Path PROCESS = Path.of("/proc/self");
 
     private final RootCgroup rootCgroup = new RootCgroup(Path.of("/sys/fs/cgroup"));
-
-    /** Guarded by this. */
-    private @Nullable SupportThreadScheduler supportThreads;
 
     /**
      * Loads the C library.
@@ -90,10 +101,9 @@ final class LibCProcessControl extends LibCUser implements ProcessControl, AutoC
             throw new SchedulingRefusedException(priority, LibC.failure());
         }
         schedule(CALLING_THREAD, priority);
-        for (int collector : ProcessThreads.named("VM Thread", "GC Thread")) {
-            schedule(collector, priority);
+        for (int threadId : ProcessThreads.named(JVM_THREADS)) {
+            schedule(threadId, priority);
         }
-        startBudget(priority);
         return priority;
     }
 
@@ -101,36 +111,6 @@ final class LibCProcessControl extends LibCUser implements ProcessControl, AutoC
         if (LibC.sched_setscheduler(threadId, SCHED_RR | SCHED_RESET_ON_FORK, new int[] {priority}) != 0
                 && Native.getLastError() != ESRCH) {
             throw new SchedulingRefusedException(priority, LibC.failure());
-        }
-    }
-
-    /**
-     * Starts the thread that applies the {@link SupportThreadBudget}. It has the priority of the event loop, so that it
-     * gets a turn even while the loop spins.
-     */
-    private synchronized void startBudget(int priority) {
-        if (supportThreads == null) {
-            supportThreads = SupportThreadScheduler.start(() -> {
-                schedule(CALLING_THREAD, priority);
-                new SupportThreadBudget(new ProcessThreads(LibCProcessControl::scheduleSupportThread)).run();
-            });
-        }
-    }
-
-    /** Omits SCHED_RESET_ON_FORK, because compiler threads start further compiler threads, which must inherit this. */
-    private static void scheduleSupportThread(int threadId, int priority) {
-        if (LibC.sched_setscheduler(threadId, priority > 0 ? SCHED_RR : SCHED_OTHER, new int[] {priority}) != 0
-                && Native.getLastError() != ESRCH) {
-            throw new UncheckedIOException(LibC.failure());
-        }
-    }
-
-    /** Returns the JVM's support threads to normal scheduling. Other threads keep their scheduling. */
-    @Override
-    public synchronized void close() {
-        if (supportThreads != null) {
-            supportThreads.close();
-            supportThreads = null;
         }
     }
 

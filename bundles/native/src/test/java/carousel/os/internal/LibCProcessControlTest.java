@@ -45,24 +45,12 @@ class LibCProcessControlTest {
                         System.out.println("priority " + control.scheduleInRealTime() + " self "
                                 + statField(Path.of("/proc/thread-self"), POLICY)
                                 + " vm " + ofThread("VM Thread", POLICY)
-                                + " compiler at " + priorityOfCompiler()
+                                + " compiler at " + ofThread("C1 CompilerThre", REAL_TIME_PRIORITY)
                                 + " finalizer " + ofThread("Finalizer", POLICY));
                         Thread child = new Thread(
                                 () -> System.out.println("child " + statField(Path.of("/proc/thread-self"), POLICY)));
                         child.start();
                         child.join();
-                        control.close();
-                        System.out.println("closed, compiler " + ofThread("C1 CompilerThre", POLICY));
-                    }
-                    case "replace" -> {
-                        control.scheduleInRealTime();
-                        System.out.println("first " + priorityOfCompiler());
-                        LibCProcessControl second = new LibCProcessControl();
-                        second.scheduleInRealTime();
-                        control.close();
-                        System.out.println("second " + priorityOfCompiler());
-                        second.close();
-                        System.out.println("closed " + ofThread("C1 CompilerThre", POLICY));
                     }
                     case "nice" -> {
                         control.setNice(Integer.parseInt(arguments[1]));
@@ -73,16 +61,6 @@ class LibCProcessControlTest {
             } catch (MemoryLimitException | SchedulingRefusedException | SystemCallException e) {
                 System.out.println(e.getClass().getSimpleName() + " " + e.getMessage());
             }
-        }
-
-        /** Another thread sets the compiler's scheduling, shortly after the call. */
-        private static String priorityOfCompiler() throws Exception {
-            String priority = "0";
-            for (int i = 0; i < 3000 && priority.equals("0"); i++) {
-                Thread.sleep(10);
-                priority = ofThread("C1 CompilerThre", REAL_TIME_PRIORITY);
-            }
-            return priority;
         }
 
         private static long statusKilobytes(String name) throws IOException {
@@ -190,19 +168,10 @@ class LibCProcessControlTest {
         }
         assertEquals(
                 List.of(
-                        "priority 99 self " + ROUND_ROBIN + " vm " + ROUND_ROBIN + " compiler at 2 finalizer " + NORMAL,
-                        "child " + NORMAL,
-                        "closed, compiler " + NORMAL),
+                        "priority 99 self " + ROUND_ROBIN + " vm " + ROUND_ROBIN + " compiler at 99 finalizer "
+                                + NORMAL,
+                        "child " + NORMAL),
                 reported);
-    }
-
-    @Test
-    void replacementTakesOverTheSupportThreads() throws Exception {
-        List<String> reported = run(List.of(), "replace");
-        if (reported.get(0).startsWith("SchedulingRefusedException")) {
-            abort("real-time scheduling is refused to this user: " + reported);
-        }
-        assertEquals(List.of("first 2", "second 2", "closed " + NORMAL), reported);
     }
 
     /** Every user may set the nice value 19, whatever value the tests run with. */
