@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -30,12 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
  * Updates the bundles of the distribution full, also the libraries, in a running node. The JVM frees class metadata
  * together with its class loader, so the metaspace cannot grow if the old loaders are collected. {@code
  * -Dcarousel.updates} sets the number of updates per bundle, and {@code -Dcarousel.updated} a regular expression for
- * their names.
+ * their names. With {@code -Dcarousel.together=true}, a round updates all bundles and refreshes them once, which takes
+ * a tenth of the time.
  */
 @Soak.Slice2
 class BundleUpdatesIT {
     private static final int UPDATES = Integer.getInteger("carousel.updates", 2);
     private static final String UPDATED = System.getProperty("carousel.updated", ".*");
+    private static final boolean IS_TOGETHER = Boolean.getBoolean("carousel.together");
 
     /** A long-lived thread of the JDK or of a library may keep the version of a bundle that caused its start. */
     private static final int MAX_ADDED_VERSIONS = 1;
@@ -100,12 +104,11 @@ class BundleUpdatesIT {
         for (int updates = 1; updates <= UPDATES; updates++) {
             // The ring, an application and the balancer run throughout. A long run adds the requests less often.
             boolean isObserved = updates <= 2 || updates % 20 == 0;
-            for (String update : updateCommands()) {
-                change(update);
-                change("bundle:refresh");
-                if (isObserved) {
-                    use();
-                }
+            if (IS_TOGETHER) {
+                updateTogether();
+                use();
+            } else {
+                updateOneByOne(isObserved);
             }
             if (isObserved) {
                 System.out.println("Metaspace after " + updates + " updates: " + usedMetaspaceKilobytes() + " KB");
@@ -117,17 +120,42 @@ class BundleUpdatesIT {
         assertEquals(0, node.stop(), node::log);
     }
 
-    private List<String> updateCommands() throws IOException {
+    private void updateOneByOne(boolean isObserved) throws IOException, InterruptedException {
+        for (String update : updateCommands(headers -> true)) {
+            change(update);
+            change("bundle:refresh");
+            if (isObserved) {
+                use();
+            }
+        }
+    }
+
+    /** Updates the libraries while the node runs. An update stops any other bundle, so those share one interruption. */
+    private void updateTogether() throws IOException, InterruptedException {
+        Predicate<Attributes> isLibrary = headers ->
+                headers.getValue("Service-Component") == null && headers.getValue("Bundle-Activator") == null;
+        List<String> lines = new ArrayList<>(updateCommands(isLibrary));
+        lines.add("bundle:stop carousel.loop");
+        lines.addAll(updateCommands(isLibrary.negate()));
+        lines.add("bundle:refresh");
+        for (String line : lines) {
+            execute(line);
+            node.await(
+                    "the shell is back after " + line,
+                    () -> !node.shell("bundle:list carousel.loop").isEmpty());
+        }
+        change("bundle:start carousel.loop");
+    }
+
+    private List<String> updateCommands(Predicate<Attributes> selects) throws IOException {
         List<String> commands = new ArrayList<>();
         for (String file : Files.readAllLines(distribution.resolve("bundles/LIST"))) {
             Path path = distribution.resolve("bundles/" + file);
             try (JarFile jar = new JarFile(path.toFile())) {
-                String name = jar.getManifest()
-                        .getMainAttributes()
-                        .getValue("Bundle-SymbolicName")
-                        .replaceFirst(";.*", "");
+                Attributes headers = jar.getManifest().getMainAttributes();
+                String name = headers.getValue("Bundle-SymbolicName").replaceFirst(";.*", "");
                 // The node installs Netty's native library only for its own processor.
-                if (name.matches(UPDATED) && installed.contains(name)) {
+                if (name.matches(UPDATED) && installed.contains(name) && selects.test(headers)) {
                     commands.add("bundle:update " + name + " " + path);
                 }
             }
@@ -156,14 +184,19 @@ class BundleUpdatesIT {
         installed = node.shell("bundle:list");
     }
 
-    /** Runs a command that may restart the shell, and waits until the node is back. */
-    private void change(String line) throws InterruptedException {
+    /** Runs a command that may restart the shell. */
+    private void execute(String line) {
         try (ShellConnection connection = new ShellConnection(node.state())) {
             ShellConnection.Result result = connection.execute(line);
             assertEquals(0, result.status(), () -> line + ": " + result.errors() + node.log());
         } catch (IOException e) {
             assertTrue(node.process().isAlive(), node::log);
         }
+    }
+
+    /** Runs a command, and waits until the node is back. */
+    private void change(String line) throws InterruptedException {
+        execute(line);
         node.await("the node is back after " + line, () -> {
             String ring = node.shell("carousel:ring");
             return RingOutput.members(ring).equals(List.of(1)) && RingOutput.isSynchronised(ring);
@@ -185,10 +218,7 @@ class BundleUpdatesIT {
         loadedVersions().forEach((name, count) -> {
             // Many bundles have their own copy of shared code, so a leak shows in another package of the bundle too.
             boolean isCopied = name.startsWith("carousel.") && !name.matches(".*\\.(internal|api)\\..*");
-            // JNA's own thread and thread-local values keep its old versions, as the manual says.
-            if (!isCopied
-                    && !name.startsWith("com.sun.jna.")
-                    && count > before.getOrDefault(name, 1) + MAX_ADDED_VERSIONS) {
+            if (!isCopied && count > before.getOrDefault(name, 1) + MAX_ADDED_VERSIONS) {
                 leaked.merge(name.substring(0, name.lastIndexOf('.')), count, Math::max);
             }
         });

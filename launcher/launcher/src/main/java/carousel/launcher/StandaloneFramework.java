@@ -130,6 +130,7 @@ final class StandaloneFramework {
             onDemand.register(context);
             onDemand.startConfigured(Path.of(context.getProperty("carousel.conf")));
             NativeBindings.watch(context);
+            StandardStreams.watch(context);
             code.watchBundles(context, shared::isShared);
             node.framework.start();
             node.framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> {

@@ -61,12 +61,16 @@ public final class NativeBindings {
         Map<Bundle, Class<?>> stoppedUsers = new ConcurrentHashMap<>();
         system.addBundleListener((SynchronousBundleListener) event -> {
             Bundle bundle = event.getBundle();
-            boolean isRelevant = event.getType() == BundleEvent.STOPPED || event.getType() == BundleEvent.UNRESOLVED;
+            boolean isRelevant = event.getType() == BundleEvent.STARTED
+                    || event.getType() == BundleEvent.STOPPED
+                    || event.getType() == BundleEvent.UNRESOLVED;
             if (!isRelevant || system.getBundle().getState() != Bundle.ACTIVE || !usesJna(bundle)) {
                 return;
             }
             try {
-                if (event.getType() == BundleEvent.STOPPED) {
+                if (event.getType() == BundleEvent.STARTED) {
+                    clearThreadLocal(bundle);
+                } else if (event.getType() == BundleEvent.STOPPED) {
                     Class<?> jna = bundle.loadClass(JNA + ".Native");
                     // This loads the types of all signatures, which a stale class loader could no longer do.
                     var unused = jna.getMethods();
@@ -83,6 +87,19 @@ public final class NativeBindings {
     private static boolean usesJna(Bundle bundle) {
         return String.valueOf(bundle.getSymbolicName()).startsWith("carousel.")
                 && String.valueOf(bundle.getHeaders("").get("Import-Package")).contains(JNA);
+    }
+
+    /**
+     * Binding functions leaves an object of JNA in the thread that has started the bundle. That thread belongs to the
+     * framework, and would keep this version of JNA forever.
+     */
+    private static void clearThreadLocal(Bundle bundle) throws ReflectiveOperationException {
+        Class<?> structure = bundle.loadClass(JNA + ".Structure");
+        if (structure.getClassLoader() instanceof BundleReference) {
+            Field busy = structure.getDeclaredField("busy");
+            busy.setAccessible(true);
+            ((ThreadLocal<?>) busy.get(null)).remove();
+        }
     }
 
     private static void unbindLater(@Nullable Class<?> jna, Bundle bundle) throws ReflectiveOperationException {
@@ -110,7 +127,7 @@ public final class NativeBindings {
 
     private void check() {
         try {
-            boolean isUnused = isStale() && !isCalled() && !isInUse();
+            boolean isUnused = isStale(classes.get(0)) && !isCalled() && !isInUse();
             if (isUnused && wasUnused) {
                 unbind();
             } else {
@@ -122,10 +139,14 @@ public final class NativeBindings {
         }
     }
 
-    private boolean isStale() {
-        for (BundleRevision revision : bundle.adapt(BundleRevisions.class).getRevisions()) {
+    private static boolean isStale(Class<?> type) {
+        if (!(type.getClassLoader() instanceof BundleReference owner)) {
+            return false;
+        }
+        for (BundleRevision revision :
+                owner.getBundle().adapt(BundleRevisions.class).getRevisions()) {
             BundleWiring wiring = revision.getWiring();
-            if (wiring != null && classes.get(0).getClassLoader().equals(wiring.getClassLoader())) {
+            if (wiring != null && type.getClassLoader().equals(wiring.getClassLoader())) {
                 return false;
             }
         }
@@ -165,6 +186,21 @@ public final class NativeBindings {
             Map<?, ?> options =
                     (Map<?, ?>) jna.getMethod("getLibraryOptions", Class.class).invoke(null, type);
             options.values().remove(type);
+        }
+        if (isStale(jna)) {
+            stopCleaner();
+        }
+    }
+
+    /**
+     * The cleaner thread of an old JNA waits for objects that JNA's own static fields keep, and so never exits. JNA frees
+     * their native memory when its classes are collected.
+     */
+    private void stopCleaner() {
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (jna.getClassLoader().equals(thread.getClass().getClassLoader())) {
+                thread.interrupt();
+            }
         }
     }
 
