@@ -38,6 +38,7 @@
     <module>bundles/console</module>
     <module>crypto-providers/packet</module>
     <module>crypto-providers/jce</module>
+    <module>crypto-providers/libcrypto</module>
     <module>crypto-providers/bouncycastle</module>
     <module>compression-providers/message</module>
     <module>compression-providers/zlib</module>

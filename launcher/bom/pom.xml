@@ -26,6 +26,7 @@
       <dependency><groupId>carousel</groupId><artifactId>carousel.config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.crypto.bouncycastle</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.crypto.jce</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>carousel</groupId><artifactId>carousel.crypto.libcrypto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.deployment</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.engine</artifactId><version>${project.version}</version></dependency>

@@ -77,6 +77,7 @@ class OnDemandBundlesIT {
                     "compression.zstd",
                     "crypto.bouncycastle",
                     "crypto.jce",
+                    "crypto.libcrypto",
                     "service.maglev",
                     "service.maglev.xdp",
                     "service.nozzle",

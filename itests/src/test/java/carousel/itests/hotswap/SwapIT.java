@@ -199,12 +199,16 @@ public class SwapIT {
         AtomicBoolean stopSending = new AtomicBoolean();
         CompletableFuture<Long> sender = sendUntil(stopSending, session);
         try {
+            // The providers in Java are used only while that on libcrypto is stopped.
+            awaitEncrypted(100);
+            bundle("carousel.crypto.libcrypto").stop();
             for (String provider : List.of("carousel.crypto.jce", "carousel.crypto.bouncycastle")) {
                 awaitEncrypted(100);
                 bundle(provider).stop();
                 awaitEncrypted(100);
                 bundle(provider).start();
             }
+            bundle("carousel.crypto.libcrypto").start();
             awaitEncrypted(100);
         } finally {
             stopSending.set(true);

@@ -327,12 +327,13 @@ class SwapMatrixIT {
     void neverSendsUnencryptedWithoutCryptoProvider() throws Exception {
         join("sealed", DAEMON, OTHER, NODE);
         send(2);
-        bundles.take(List.of("stop carousel.crypto.jce", "stop carousel.crypto.bouncycastle"));
+        bundles.take(List.of(
+                "stop carousel.crypto.libcrypto", "stop carousel.crypto.jce", "stop carousel.crypto.bouncycastle"));
         ring.awaitRing(DAEMON, OTHER);
         assertTrafficContinues(2);
         bundles.take(List.of("start carousel.crypto.bouncycastle"));
         ring.awaitRing(DAEMON, OTHER, NODE);
-        bundles.take(List.of("start carousel.crypto.jce"));
+        bundles.take(List.of("start carousel.crypto.jce", "start carousel.crypto.libcrypto"));
         assertTrafficContinues(3);
         assertNothingLost(peers.subList(0, 2));
         assertEquals(0, unencryptedPackets.count(), "unencrypted packets");

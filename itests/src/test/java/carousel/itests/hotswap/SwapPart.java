@@ -8,7 +8,7 @@ import java.util.List;
 
 /** A kind of bundle that is swapped at run time: one row of the test matrix. */
 enum SwapPart {
-    CRYPTO("carousel.crypto.jce", Guarantee.UNNOTICED),
+    CRYPTO("carousel.crypto.libcrypto", Guarantee.UNNOTICED),
     COMPRESSION("carousel.compression.zlib", Guarantee.UNNOTICED),
     TRANSPORT("carousel.transport.udp", Guarantee.LEAVES),
     CPG("carousel.service.cpg", Guarantee.CLIENTS_END),

@@ -38,8 +38,10 @@ public final class SharedJar {
      */
     private static final Set<String> CANDIDATES = Set.of(
             "carousel.api",
+            "carousel.cluster",
             "carousel.config",
             "carousel.crypto.jce",
+            "carousel.crypto.libcrypto",
             "carousel.deployment",
             "carousel.engine",
             "carousel.ipc",

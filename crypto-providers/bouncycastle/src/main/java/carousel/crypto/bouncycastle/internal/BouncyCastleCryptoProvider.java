@@ -19,7 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements {@code crypto_model: nss} with Bouncy Castle. All crypto models have the same wire format. */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        immediate = true,
+        property = "service.ranking:Integer=-1") // below the providers on libcrypto
 @Capability(namespace = CryptoProvider.NAMESPACE, attribute = "model=nss")
 public final class BouncyCastleCryptoProvider implements CryptoProvider {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");

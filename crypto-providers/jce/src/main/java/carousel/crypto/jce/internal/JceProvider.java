@@ -16,7 +16,10 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
 /** Implements {@code crypto_model: openssl} with the JDK. All crypto models have the same wire format. */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        immediate = true,
+        property = "service.ranking:Integer=-1") // below the providers on libcrypto
 @Capability(namespace = CryptoProvider.NAMESPACE, attribute = "model=openssl")
 public final class JceProvider implements CryptoProvider {
     private final SecureRandom random = new SecureRandom();

@@ -1,0 +1,15 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.4.0</version><relativePath>../../cnf</relativePath></parent>
+  <artifactId>carousel.crypto.libcrypto</artifactId>
+  <name>Carousel Crypto libcrypto</name>
+  <dependencies>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.crypto.packet</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.itest.recordings</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+  </dependencies>
+</project>
