@@ -26,7 +26,8 @@ java_candidates() {
         echo "$JAVA_HOME/bin"
     fi
     if command -v java > /dev/null 2>&1; then
-        dirname -- "$(readlink -f -- "$(command -v java)")"
+        candidate=$(readlink -f -- "$(command -v java)")
+        echo "${candidate%/*}"
     fi
     for candidate in /usr/lib/jvm/default-java/bin /usr/lib/jvm/*/bin /usr/java/*/bin /opt/java/bin /opt/*/bin; do
         echo "$candidate"

@@ -35,3 +35,26 @@ changed_jars() {
     fi
     find -L "$home/lib" "$home/bundles" -cnewer "$1"
 }
+
+# Sets tool_options for a JVM that lives for a fraction of a second, and tool_archive to shell.jsa if that may be used.
+# The JVM would accept an archive of older jars with the same size and time. If it rejects one, it runs without any.
+# shellcheck disable=SC2034 # for the sourcing script
+find_tool_archive() {
+    # With a full /tmp, the JVM would print a warning about its file of counters.
+    tool_options='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=20 -XX:-UsePerfData -Xmx64m'
+    tool_archive=
+    if [ -n "${JAVA_TOOL_OPTIONS:-}${JDK_JAVA_OPTIONS:-}${_JAVA_OPTIONS:-}" ]; then
+        tool_options="$tool_options $JAVA_GC"
+        return
+    fi
+    # Only with G1 does Java 17 take its module graph from the archive, instead of computing it.
+    collector=$JAVA_GC
+    [ "$JAVA_MAJOR" -ge 19 ] || collector=-XX:+UseG1GC
+    tool_options="$tool_options $collector -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -Xlog:disable"
+    prepared=$home/bundle-cache/home
+    if [ -z "${CAROUSEL_SHELL_ARCHIVE:-}" ] && [ -f "$home/shell.jsa" ] && [ -f "$prepared" ] &&
+        { read -r place && read -r archived_java; } < "$prepared" && [ "$place $archived_java" = "$home $JAVA_MAJOR" ] &&
+        newer=$(find -L "$home/lib" "$JAVA" -cnewer "$home/shell.jsa" 2> /dev/null) && [ -z "$newer" ]; then
+        tool_archive=$home/shell.jsa
+    fi
+}

@@ -39,7 +39,7 @@ class ClassArchiveIT {
         assertEquals(
                 Stream.concat(
                                 before.stream(),
-                                Stream.of("classes.jar", "classes.jsa", "bundle-cache")
+                                Stream.of("classes.jar", "classes.jsa", "shell.jsa", "bundle-cache")
                                         .map(directory::resolve))
                         .sorted()
                         .toList(),
