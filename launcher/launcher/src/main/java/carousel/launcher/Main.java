@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,19 +71,11 @@ public final class Main {
 
     private static int run(Path distribution, NodeArguments arguments)
             throws NodeFailure, IOException, InterruptedException {
-        Path home = absolute(distribution);
         String processName = arguments.processName();
         if (processName != null) {
             nameProcess(processName);
         }
-        Path configuration = arguments.configuration();
-        NodeSettings settings = new NodeSettings(
-                home,
-                directory(arguments.etc(), home, "etc"),
-                directory(arguments.deploy(), home, "deploy"),
-                directory(arguments.state(), home, "state"),
-                configuration == null ? null : absolute(configuration),
-                arguments.nodeName());
+        NodeSettings settings = NodeSettings.of(distribution, arguments);
         Path file = settings.configuration();
         if (file != null && !Files.isReadable(file)) {
             throw new NodeFailure(
@@ -93,11 +84,12 @@ public final class Main {
                             + (Files.exists(file) ? "Permission denied" : "No such file or directory"));
         }
         Path pidFile = arguments.pidFile();
-        StateDirectory directory = StateDirectory.acquire(settings.state(), pidFile == null ? null : absolute(pidFile));
+        StateDirectory directory =
+                StateDirectory.acquire(settings.state(), pidFile == null ? null : NodeSettings.absolute(pidFile));
         StandaloneFramework node;
         try {
             openLog(directory);
-            TemporaryDirectory.choose(directory.path(), home);
+            TemporaryDirectory.choose(directory.path(), settings.home());
             SpawnHelper.pin();
             startTimerThread();
             StateMigration.runFor(directory.path());
@@ -201,13 +193,5 @@ public final class Main {
                 "carousel-parent");
         reader.setDaemon(true);
         reader.start();
-    }
-
-    private static Path directory(@Nullable Path chosen, Path home, String name) {
-        return chosen == null ? home.resolve(name) : absolute(chosen);
-    }
-
-    private static Path absolute(Path path) {
-        return path.toAbsolutePath().normalize();
     }
 }

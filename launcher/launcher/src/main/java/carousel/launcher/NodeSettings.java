@@ -29,6 +29,27 @@ record NodeSettings(
         @Nullable String nodeName) {
     private static final String DEFAULT_NODE_NAME = "node1";
 
+    /** Completes the arguments with the distribution's own directories. */
+    static NodeSettings of(Path distribution, NodeArguments arguments) {
+        Path home = absolute(distribution);
+        Path configuration = arguments.configuration();
+        return new NodeSettings(
+                home,
+                directory(arguments.etc(), home, "etc"),
+                directory(arguments.deploy(), home, "deploy"),
+                directory(arguments.state(), home, "state"),
+                configuration == null ? null : absolute(configuration),
+                arguments.nodeName());
+    }
+
+    private static Path directory(@Nullable Path chosen, Path home, String name) {
+        return chosen == null ? home.resolve(name) : absolute(chosen);
+    }
+
+    static Path absolute(Path path) {
+        return path.toAbsolutePath().normalize();
+    }
+
     /** Returns the framework's properties for a node that keeps all its files in the state directory. */
     Map<String, String> frameworkProperties() throws NodeFailure {
         return frameworkProperties(state);

@@ -1,13 +1,10 @@
 package carousel.launcher;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,7 +44,6 @@ final class OnDemandBundles {
     private static final String WORDS_PREFIX = "carousel.on-demand.";
     private static final String FILE_PREFIX = "carousel.on-demand-file.";
     private static final String WORDS_FOR_ALL = WORDS_PREFIX + "all";
-    private static final int MAX_CONFIGURATION_BYTES = 4 << 20;
     private static final long LOCK_TIMEOUT_SECONDS = 30;
 
     private final Map<String, String> properties;
@@ -74,14 +70,14 @@ final class OnDemandBundles {
 
     /** Returns false if the bundle must start with the node. Otherwise keeps it from starting until it is needed. */
     boolean postpone(Bundle bundle) throws BundleException {
-        Set<String> words = words(properties.getOrDefault(WORDS_PREFIX + bundle.getSymbolicName(), ""));
+        Set<String> words = ConfigurationWords.of(properties.getOrDefault(WORDS_PREFIX + bundle.getSymbolicName(), ""));
         if (words.isEmpty()) {
             return false;
         }
         if (bundle.adapt(BundleStartLevel.class).isPersistentlyStarted()) {
             bundle.stop(); // The prebuilt bundle cache comes from a run with all bundles.
         }
-        words.addAll(words(properties.getOrDefault(WORDS_FOR_ALL, "")));
+        words.addAll(ConfigurationWords.of(properties.getOrDefault(WORDS_FOR_ALL, "")));
         waiting.put(bundle, words);
         return true;
     }
@@ -94,23 +90,16 @@ final class OnDemandBundles {
         if (waiting.isEmpty()) {
             return;
         }
-        // Only a regular file can be read again by the engine.
-        if (Files.isRegularFile(configuration)) {
-            try (InputStream input = Files.newInputStream(configuration)) {
-                byte[] bytes = input.readNBytes(MAX_CONFIGURATION_BYTES);
-                if (bytes.length < MAX_CONFIGURATION_BYTES) {
-                    start(configured(configuration, new String(bytes, StandardCharsets.ISO_8859_1)));
-                    return;
-                }
-            } catch (IOException e) {
-                LOGGER.debug("All bundles are started, because {} cannot be read", configuration, e);
-            }
+        try {
+            start(configured(configuration));
+        } catch (IOException e) {
+            LOGGER.debug("All bundles are started, because {} cannot be read", configuration, e);
+            start(new ArrayList<>(waiting.keySet()));
         }
-        start(new ArrayList<>(waiting.keySet()));
     }
 
-    private List<Bundle> configured(Path configuration, String content) {
-        List<Bundle> named = named(withoutComments(content));
+    private List<Bundle> configured(Path configuration) throws IOException {
+        List<Bundle> named = named(ConfigurationWords.read(configuration));
         List<Bundle> needed = new ArrayList<>();
         for (Bundle bundle : waiting.keySet()) {
             String file = properties.get(FILE_PREFIX + bundle.getSymbolicName());
@@ -119,16 +108,6 @@ final class OnDemandBundles {
             }
         }
         return needed;
-    }
-
-    private static String withoutComments(String configuration) {
-        StringBuilder text = new StringBuilder();
-        for (String line : configuration.split("\n", 0)) {
-            if (!line.strip().startsWith("#")) {
-                text.append(line).append('\n');
-            }
-        }
-        return text.toString();
     }
 
     /** Registers the two services, and watches for bundles that a user starts or uninstalls. */
@@ -150,7 +129,7 @@ final class OnDemandBundles {
     }
 
     private void startInBackground(String text) {
-        List<Bundle> named = named(text);
+        List<Bundle> named = named(ConfigurationWords.of(text));
         // A burst of calls must not create a thread each, so only the first one for a bundle counts.
         named.removeIf(bundle -> !requested.add(bundle));
         if (!named.isEmpty()) {
@@ -171,11 +150,10 @@ final class OnDemandBundles {
     }
 
     private void start(String text) {
-        start(named(text));
+        start(named(ConfigurationWords.of(text)));
     }
 
-    private List<Bundle> named(String text) {
-        Set<String> words = words(text);
+    private List<Bundle> named(Set<String> words) {
         List<Bundle> named = new ArrayList<>();
         for (Map.Entry<Bundle, Set<String>> entry : waiting.entrySet()) {
             if (!Collections.disjoint(words, entry.getValue())) {
@@ -222,20 +200,5 @@ final class OnDemandBundles {
         } finally {
             waiting.remove(bundle);
         }
-    }
-
-    /** Splits a text into its runs of letters and digits. */
-    private static Set<String> words(String text) {
-        Set<String> words = new HashSet<>();
-        int begin = 0;
-        for (int end = 0; end <= text.length(); end++) {
-            if (end == text.length() || !Character.isLetterOrDigit(text.charAt(end))) {
-                if (end > begin) {
-                    words.add(text.substring(begin, end));
-                }
-                begin = end + 1;
-            }
-        }
-        return words;
     }
 }

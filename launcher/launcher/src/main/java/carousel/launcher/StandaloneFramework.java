@@ -118,6 +118,7 @@ final class StandaloneFramework {
                     FrameworkUtil.asDictionary(Map.of("carousel.exit.status", true)));
             registerCheck(context, signatures);
             InstalledFiles.register(context, settings.home());
+            CompilerAdvice.register(context, settings);
             BundleInstaller bundles = new BundleInstaller(
                     context,
                     shared,

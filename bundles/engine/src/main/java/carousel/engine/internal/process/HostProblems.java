@@ -5,6 +5,7 @@ import carousel.api.diagnosis.Problem.Severity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -12,11 +13,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Reports replaced installations and failed thread starts, and logs each problem when it begins. Not thread-safe. */
+/**
+ * Reports replaced installations, a missing optimising compiler and failed thread starts, and logs each problem when it
+ * begins. Not thread-safe.
+ */
 final class HostProblems {
     private static final long SHORTAGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Supplier<Map<String, String>> replacedFiles;
+    private final Supplier<Optional<String>> reasonToOptimise;
     private final LongSupplier failedStarts;
     private final LongSupplier nanoTime;
     private final Consumer<String> log;
@@ -28,10 +33,12 @@ final class HostProblems {
     /** @param replacedFiles returns a replaced file for each of the keys {@code java} and {@code carousel} that has one */
     HostProblems(
             Supplier<Map<String, String>> replacedFiles,
+            Supplier<Optional<String>> reasonToOptimise,
             LongSupplier failedStarts,
             LongSupplier nanoTime,
             Consumer<String> log) {
         this.replacedFiles = replacedFiles;
+        this.reasonToOptimise = reasonToOptimise;
         this.failedStarts = failedStarts;
         this.nanoTime = nanoTime;
         this.log = log;
@@ -42,6 +49,7 @@ final class HostProblems {
     List<Problem> check() {
         List<Problem> problems = new ArrayList<>();
         replacedFiles.get().forEach((part, file) -> problems.add(restartNeeded(part, file)));
+        reasonToOptimise.get().map(HostProblems::restartAdvised).ifPresent(problems::add);
         if (isShortOfThreads()) {
             problems.add(new Problem(
                     Severity.WARNING,
@@ -69,6 +77,16 @@ final class HostProblems {
                 "The node needs a restart, because " + (part.equals("java") ? "its JDK" : "Carousel")
                         + " was updated or removed after it started (" + file + ").",
                 "It keeps running the old version until then. Restart one node at a time.");
+    }
+
+    private static Problem restartAdvised(String reason) {
+        return new Problem(
+                Severity.NOTE,
+                "restart_advised",
+                "",
+                "A restart would make the node faster. It runs without the JVM's optimising compiler, but " + reason
+                        + ".",
+                "Restart one node at a time. If this note stays, add -Dcarousel.compiler=optimising to jvm.options.");
     }
 
     private boolean isShortOfThreads() {

@@ -7,6 +7,7 @@ import carousel.api.process.ThreadPools;
 import carousel.text.log.Futures;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
@@ -34,13 +35,20 @@ public final class HostWatch implements ProblemSource {
     private final HostProblems host;
     private volatile List<Problem> latest = List.of();
 
-    /** @param replacedFiles the launcher's service; null in an embedded node and in Karaf */
+    /**
+     * @param replacedFiles the launcher's service; null in an embedded node and in Karaf
+     * @param compilerAdvice the launcher's service; null unless it has chosen to run without the optimising compiler
+     */
     @Activate
     public HostWatch(
             @Reference(target = "(carousel.replaced=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
-                    Supplier<Map<String, String>> replacedFiles) {
+                    Supplier<Map<String, String>> replacedFiles,
+            @Reference(target = "(carousel.compiler-advice=true)", cardinality = ReferenceCardinality.OPTIONAL)
+                    @Nullable
+                    Supplier<Optional<String>> compilerAdvice) {
         host = new HostProblems(
                 replacedFiles == null ? Map::of : replacedFiles,
+                compilerAdvice == null ? Optional::empty : compilerAdvice,
                 DaemonThreads::failedStarts,
                 System::nanoTime,
                 LOG::warn);

@@ -6,6 +6,7 @@ import carousel.api.diagnosis.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,9 @@ class HostProblemsTest {
     private Map<String, String> replaced = Map.of();
     private long failedStarts = 7;
     private long nanos;
-    private final HostProblems host = new HostProblems(() -> replaced, () -> failedStarts, () -> nanos, log::add);
+    private Optional<String> reasonToOptimise = Optional.empty();
+    private final HostProblems host =
+            new HostProblems(() -> replaced, () -> reasonToOptimise, () -> failedStarts, () -> nanos, log::add);
 
     private List<String> kinds() {
         return host.check().stream().map(Problem::kind).toList();
@@ -41,5 +44,15 @@ class HostProblemsTest {
         failedStarts++;
         assertEquals(List.of("thread_shortage"), kinds());
         assertEquals(2, log.size());
+    }
+
+    @Test
+    void advisesARestartWhileTheOptimisingCompilerIsMissed() {
+        reasonToOptimise = Optional.of("corosync.conf uses tls");
+        assertEquals(List.of("restart_advised"), kinds());
+        assertEquals(Problem.Severity.NOTE, host.check().get(0).severity());
+        assertEquals(1, log.size());
+        reasonToOptimise = Optional.empty();
+        assertEquals(List.of(), kinds());
     }
 }
