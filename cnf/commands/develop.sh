@@ -127,6 +127,7 @@ help_bench() {
 ./carousel bench KIND [OPTIONS]
 Runs a benchmark on this machine, and compares with the other product if it is installed. Needs root for namespaces.
 
+  cold        CPU time and memory of new nodes in their first minute, compared with Corosync
   cpu         CPU time and latency at rest and at 10 to 1,000 messages per second, compared with Corosync
   throughput  messages per second from a C client and from a sender inside the node, compared with Corosync
   flood       garbage collections, pauses and delivery gaps during a flood of large messages
@@ -158,7 +159,7 @@ bench() {
     [ $# -eq 0 ] || shift
     case $kind in
         cluster | console | faults | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
-        busy | coordination | cpu | embedded | failover | flood | recovery | scale | start | stats | throughput)
+        busy | cold | coordination | cpu | embedded | failover | flood | recovery | scale | start | stats | throughput)
             exec "$root/itests/benchmarks/run-scenario" "$kind" "$@"
             ;;
         ipc) exec "$root/itests/benchmarks/run-cluster" ipc "$@" ;;

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from harness import processes
 from harness.cluster import Cluster
 from harness.failure import TIMEOUT_SECONDS, Failure
-from harness.pacing import Deliveries, Schedule
+from harness.pacing import MESSAGE_BYTES, Deliveries, Schedule
 from harness.session import Session
 
 # Below the nodes, which take the highest real-time priority.
@@ -40,7 +40,7 @@ class ClientGroup:
         for node, client in self._clients.items():
             due = schedule.due_nanos(node)
             arguments = (schedule.begin_nanos, due.start, due.step, len(due), schedule.end_nanos, schedule.total)
-            print(*arguments, file=client.stdin, flush=True)
+            print(*arguments, MESSAGE_BYTES, file=client.stdin, flush=True)
 
     def finish(self) -> list[ClientDeliveries]:
         members = []
@@ -52,8 +52,16 @@ class ClientGroup:
     def await_messages(self, count: int) -> list[int]:
         """Waits for the messages of a sender outside this group of clients. Returns how many each client received."""
         for client in self._clients.values():
-            print(0, 0, 0, 0, 0, count, file=client.stdin, flush=True)
+            print(0, 0, 0, 0, 0, count, 0, file=client.stdin, flush=True)
         return [member.count for member in self.finish()]
+
+    def burst(self, sender: int, count: int, size_bytes: int) -> None:
+        """Sends from one node as fast as flow control allows, and waits until all clients have the messages."""
+        for node, client in self._clients.items():
+            print(0, 0, 0, count if node == sender else 0, 0, count, size_bytes, file=client.stdin, flush=True)
+        counts = [member.count for member in self.finish()]
+        if set(counts) != {count}:
+            raise Failure(f"the clients of {self._name} received {counts} of {count} messages")
 
     def _read_line(self, node: int) -> str:
         # A client prints one line per command, so no further line can be waiting in the stream's buffer.

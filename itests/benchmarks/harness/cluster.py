@@ -37,7 +37,7 @@ class Cluster:
         self, nodes: Iterable[int], java_options: str = "", prefix: Sequence[object] = (), own_session: bool = False
     ) -> None:
         """Starts nodes without waiting for them. A session matters because Linux can share the CPUs by session."""
-        environment = builds.java_environment(self.system.java_home)
+        environment = self.environment()
         environment["CAROUSEL_OPTS"] = f"{self.system.java_options} {java_options}"
         for node in nodes:
             with self._output(node).open("w") as output:
@@ -63,10 +63,11 @@ class Cluster:
                 (self.state_directory(node) / stale).unlink(missing_ok=True)
 
     def stop(self) -> None:
-        """Kills all nodes and deletes their state directories."""
+        """Kills all nodes and deletes their state directories. Also deletes the logs, which show an old ring."""
         self._running.close()
         for node in self.nodes:
             shutil.rmtree(self.state_directory(node), ignore_errors=True)
+            self._log_file(node).unlink(missing_ok=True)
         self._processes.clear()
 
     def close(self) -> None:
@@ -103,6 +104,15 @@ class Cluster:
     def command(self, node: int, *arguments: object) -> list[object]:
         return [*self.namespaces.inside(node), *arguments]
 
+    def tool(self, node: int, *arguments: object) -> list[object]:
+        """Returns a call of the distribution's "carousel", which finds the node through the network namespace."""
+        if self._home is None:
+            raise Failure(f"{self.system.name} has no Carousel nodes")
+        return self.command(node, self._home / "bin/carousel", *arguments)
+
+    def environment(self) -> dict[str, str]:
+        return builds.java_environment(self.system.java_home)
+
     def pids(self, nodes: Iterable[int] | None = None) -> list[int]:
         return [self._processes[node].pid for node in nodes or self.nodes]
 
@@ -110,7 +120,7 @@ class Cluster:
         return self._directory / f"state{node}"
 
     def log(self, node: int) -> str:
-        path = self.namespaces.node_directory(node) / "log/corosync.log"
+        path = self._log_file(node)
         return path.read_text(errors="replace") if path.exists() else ""
 
     def require_running(self) -> None:
@@ -128,6 +138,9 @@ class Cluster:
 
     def _start_seconds(self) -> float:
         return max(TIMEOUT_SECONDS, START_SECONDS_PER_NODE * len(self.nodes))
+
+    def _log_file(self, node: int) -> Path:
+        return self.namespaces.node_directory(node) / "log/corosync.log"
 
     def _output(self, node: int) -> Path:
         return self._directory / f"node{node}.out"

@@ -44,7 +44,7 @@ class Session:
         self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="carousel-bench-")))
         self._distribution = "standard"
         self._has_load_bundle = False
-        self._homes: dict[tuple[Path, Path | None], Path] = {}
+        self._homes: dict[tuple[Path, Path | None, bool], Path] = {}
 
     @contextlib.contextmanager
     def scope(self) -> Iterator[None]:
@@ -77,12 +77,12 @@ class Session:
         program = self.directory / name
         return program if program.exists() else builds.compile_client(name, self.directory)
 
-    def create_cluster(self, system: System, size: int = 3, crypto: str = "none") -> Cluster:
+    def create_cluster(self, system: System, size: int = 3, crypto: str = "none", model: str | None = None) -> Cluster:
         """Creates the namespaces of a cluster, but starts no node."""
         require("ip", "nsenter", *["corosync"] * (system.tree is None or bool(system.daemons)))
         cluster = Cluster(system, size, self._home(system), self.directory)
         self._stack.callback(cluster.close)
-        cluster.create(crypto, self.options.sched_rr)
+        cluster.create(crypto, self.options.sched_rr, *(["--crypto-model", model] if model else []))
         return cluster
 
     def start_clusters(self, systems: Iterable[System], crypto: str = "none", java_options: str = "") -> list[Cluster]:
@@ -109,10 +109,11 @@ class Session:
     def _home(self, system: System) -> Path | None:
         if system.tree is None:
             return None
-        key = (system.tree, system.java_home)
+        has_load_bundle = self._has_load_bundle and system.takes_load_bundle
+        key = (system.tree, system.java_home, has_load_bundle)
         if key not in self._homes:
             self._homes[key] = self.directory / f"home{len(self._homes)}"
             built = builds.built_file(system.tree, f"{builds.distribution_module(self._distribution)}/target/node")
-            bundles = [builds.load_bundle(system.tree)] if self._has_load_bundle else []
+            bundles = [builds.load_bundle(system.tree)] if has_load_bundle else []
             builds.install(built, self._homes[key], bundles, system.java_home)
         return self._homes[key]

@@ -2,6 +2,7 @@
 
 import argparse
 import dataclasses
+import re
 from pathlib import Path
 
 from harness.builds import ROOT
@@ -26,6 +27,8 @@ class System:
     settings: tuple[str, ...] = ()
     # The nodes that are Corosync daemons in a mixed ring.
     daemons: frozenset[int] = frozenset()
+    # False for nodes that stay without the load bundle in a benchmark that uses it.
+    takes_load_bundle: bool = True
 
     def is_daemon(self, node: int) -> bool:
         return self.tree is None or node in self.daemons
@@ -57,6 +60,28 @@ def select(options: argparse.Namespace, *variants: System, with_corosync: bool =
         if name not in known:
             raise Failure(f'--only: "{name}" is not one of {", ".join(known)}')
     return [system for system in systems if system.name.lower() in (options.only or known)]
+
+
+def jdk_name(java_home: Path) -> str:
+    versions = re.findall(r'^JAVA_VERSION="(\d+)', (java_home / "release").read_text(), re.MULTILINE)
+    if not versions:
+        raise Failure(f"{java_home / 'release'} has no JAVA_VERSION")
+    return f"JDK {versions[0]}"
+
+
+def select_for_each_jdk(options: argparse.Namespace, with_corosync: bool = True) -> list[System]:
+    """Returns Corosync, this tree on each JDK, and the baseline on the first JDK."""
+    selected = []
+    for system in select(options, with_corosync=with_corosync):
+        if not options.java or system.tree is None:
+            selected.append(system)
+        elif system.name == BASELINE:
+            selected.append(dataclasses.replace(system, java_home=options.java[0]))
+        else:
+            selected += [dataclasses.replace(system, name=jdk_name(home), java_home=home) for home in options.java]
+    if len({system.name for system in selected}) < len(selected):
+        raise Failure("--java: each JDK must have a different major version")
+    return selected
 
 
 def ratios(systems: list[System]) -> list[tuple[str, str]]:

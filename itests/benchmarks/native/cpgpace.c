@@ -1,19 +1,19 @@
 /*
- * cpgpace GROUP MEMBERS PRIORITY: a member of a process group that sends 64-byte messages at given times, and records
+ * cpgpace GROUP MEMBERS PRIORITY: a member of a process group that sends messages at given times, and records
  * what it receives. A PRIORITY above 0 selects SCHED_FIFO, so that a busy machine delays the node and not this client.
  *
  * It prints "ready" when the group has MEMBERS members. Then it reads one command per run, until its input ends. All
  * times are nanoseconds of CLOCK_MONOTONIC:
  *
- *   BEGIN FIRST INTERVAL COUNT END EXPECTED
+ *   BEGIN FIRST INTERVAL COUNT END EXPECTED SIZE
  *
- * The run lasts from BEGIN to END. The client sends COUNT messages, starting at FIRST. It then waits until it has
- * received EXPECTED messages since its last response, or until they stop arriving, and responds with one line:
+ * The run lasts from BEGIN to END. The client sends COUNT messages of SIZE bytes, starting at FIRST. It then waits
+ * until it has received EXPECTED messages since its last response, or until they stop arriving, and responds with one line:
  *
  *   RECEIVED ORDER_HASH LONGEST_GAP LATENCY...
  *
- * The first gap is measured from BEGIN. Each message from another node has a latency, from the send call to its
- * delivery. Messages that begin with zeros, such as those of cpgload, are only counted.
+ * The first gap is measured from BEGIN. Each 64-byte message from another node has a latency, from the send call to
+ * its delivery. Other sizes, and messages that begin with zeros, such as those of cpgload, are only counted.
  *
  * Build: gcc -O2 -o cpgpace cpgpace.c -lcpg -lpthread
  */
@@ -29,6 +29,7 @@
 #include <unistd.h>
 
 #define MESSAGE_BYTES 64
+#define MAX_MESSAGE_BYTES (4 << 20)
 #define MAX_SAMPLES 2400000
 #define NANOS_PER_SECOND 1000000000L
 #define STALL_TIMEOUT_NANOS (20 * NANOS_PER_SECOND)
@@ -134,11 +135,13 @@ static void join(const char *name, size_t expected_members)
 		continue;
 }
 
-static void send_message(void)
+static void send_message(size_t size)
 {
-	int64_t message[MESSAGE_BYTES / sizeof(int64_t)] = { now() };
-	struct iovec vector = { message, sizeof(message) };
+	static int64_t message[MAX_MESSAGE_BYTES / sizeof(int64_t)];
+	struct iovec vector = { message, size };
 
+	require(size > sizeof(message) ? CS_ERR_TOO_BIG : CS_OK, "sending");
+	message[0] = now();
 	while (should_retry(cpg_mcast_joined(handle, CPG_TYPE_AGREED, &vector, 1), message[0], "cpg_mcast_joined"))
 		continue;
 }
@@ -172,7 +175,7 @@ static void finish_run(int64_t expected)
 
 int main(int argc, char **argv)
 {
-	int64_t begin, first, interval, count, end, expected;
+	int64_t begin, first, interval, count, end, expected, size;
 
 	if (argc != 4) {
 		fprintf(stderr, "usage: cpgpace GROUP MEMBERS PRIORITY\n");
@@ -187,12 +190,12 @@ int main(int argc, char **argv)
 	join(argv[1], atoi(argv[2]));
 	printf("ready\n");
 	fflush(stdout);
-	while (scanf("%" SCNd64 "%" SCNd64 "%" SCNd64 "%" SCNd64 "%" SCNd64 "%" SCNd64, &begin, &first, &interval, &count,
-		     &end, &expected) == 6) {
+	while (scanf("%" SCNd64 "%" SCNd64 "%" SCNd64 "%" SCNd64 "%" SCNd64 "%" SCNd64 "%" SCNd64, &begin, &first,
+		     &interval, &count, &end, &expected, &size) == 7) {
 		begin_run(begin);
 		for (int64_t i = 0; i < count; i++) {
 			sleep_until(first + i * interval);
-			send_message();
+			send_message(size);
 		}
 		sleep_until(end);
 		finish_run(expected);

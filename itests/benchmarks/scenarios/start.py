@@ -8,14 +8,10 @@ With several JDKs, the baseline runs on the first one, and all ratios refer to i
 """
 
 import argparse
-import dataclasses
-import re
 import time
-from pathlib import Path
 
 from harness import options, processes, systems
 from harness.cluster import Cluster
-from harness.failure import Failure
 from harness.session import Session
 from harness.table import Table
 
@@ -31,28 +27,6 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         help="seconds between readiness and the second reading, or 0 for none (default: 1)",
     )
     systems.add_arguments(parser, sched_rr="no")
-
-
-def jdk_name(java_home: Path) -> str:
-    versions = re.findall(r'^JAVA_VERSION="(\d+)', (java_home / "release").read_text(), re.MULTILINE)
-    if not versions:
-        raise Failure(f"{java_home / 'release'} has no JAVA_VERSION")
-    return f"JDK {versions[0]}"
-
-
-def select(arguments: argparse.Namespace) -> list[systems.System]:
-    """Returns the baseline on the first JDK, and this tree on each JDK."""
-    selected = []
-    for system in reversed(systems.select(arguments, with_corosync=False)):
-        if not arguments.java:
-            selected.append(system)
-        elif system.name == systems.BASELINE:
-            selected.append(dataclasses.replace(system, java_home=arguments.java[0]))
-        else:
-            selected += [dataclasses.replace(system, name=jdk_name(home), java_home=home) for home in arguments.java]
-    if len({system.name for system in selected}) < len(selected):
-        raise Failure("--java: each JDK must have a different major version")
-    return selected
 
 
 def cpu_millis(pid: int) -> float:
@@ -74,7 +48,8 @@ def measure(cluster: Cluster, later_seconds: float) -> dict[str, float]:
 
 
 def run(session: Session, arguments: argparse.Namespace) -> None:
-    selected = select(arguments)
+    selected = systems.select_for_each_jdk(arguments, with_corosync=False)
+    selected.sort(key=lambda system: system.name != systems.BASELINE)
     names = [system.name for system in selected]
     table = session.table(Table(names, [(name, names[0]) for name in names[1:]]))
     session.build_nodes()

@@ -1,13 +1,15 @@
 """Measures the throughput of one sender, with the same C client at both systems and with a sender inside the node.
 
 Node 1 of three sends as fast as flow control allows. The table shows the messages per second that are delivered to
-the sender. "C client" is Carousel with the client that Corosync has. "Java" is Carousel with a bundle inside the nodes
-as the sender and the receivers. The baseline is measured like "Java".
+the sender, and the CPU time of a node per message. "C client" is Carousel with the client that Corosync has. "Java" is
+Carousel with a bundle inside the nodes as the sender and the receivers. Each has its own nodes, because such a bundle
+makes a node choose the optimising compiler. The baseline is measured with both senders.
 """
 
 import argparse
+import dataclasses
 
-from harness import options, systems
+from harness import options, processes, systems
 from harness.cluster import Cluster
 from harness.senders import ClientSender, InProcessSender, Sender
 from harness.session import Session
@@ -16,8 +18,9 @@ from harness.table import Table, size_label
 
 C_CLIENT = "C client"
 IN_PROCESS = "Java"
-COLUMNS = (COROSYNC, C_CLIENT, IN_PROCESS, BASELINE)
-RATIOS = ((C_CLIENT, COROSYNC), (IN_PROCESS, COROSYNC), (IN_PROCESS, BASELINE))
+BASELINE_C_CLIENT = "Baseline C"
+COLUMNS = (COROSYNC, C_CLIENT, IN_PROCESS, BASELINE_C_CLIENT, BASELINE)
+RATIOS = ((C_CLIENT, COROSYNC), (IN_PROCESS, COROSYNC), (C_CLIENT, BASELINE_C_CLIENT), (IN_PROCESS, BASELINE))
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -36,18 +39,19 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 
 def prepare_senders(session: Session, cluster: Cluster) -> dict[str, Sender]:
-    """Returns the senders by column. The baseline gets the same warm-up as this tree, with both kinds of sender."""
+    """Returns the senders by column. Each gets half of the warm-up time."""
     arguments = session.options
     receivers = (2, 3) if arguments.members == "all" else ()
-    client = ClientSender(session, cluster, receivers)
-    if not cluster.system.tree:
-        return {COROSYNC: client}
-    bundle = InProcessSender(session, cluster, receivers)
-    for size in arguments.sizes if arguments.warm_up else ():
-        seconds = arguments.warm_up / len(arguments.sizes) / 2
-        client.flood(size, seconds)
-        bundle.flood(size, seconds)
-    return {C_CLIENT: client, IN_PROCESS: bundle} if cluster.system.name == CAROUSEL else {BASELINE: bundle}
+    name = cluster.system.name
+    senders: dict[str, Sender] = {}
+    if name != IN_PROCESS:
+        senders[BASELINE_C_CLIENT if name == BASELINE else name] = ClientSender(session, cluster, receivers)
+    if name in (IN_PROCESS, BASELINE):
+        senders[name] = InProcessSender(session, cluster, receivers)
+    for size in arguments.sizes if arguments.warm_up and cluster.system.tree else ():
+        for sender in senders.values():
+            sender.flood(size, arguments.warm_up / len(arguments.sizes) / 2)
+    return senders
 
 
 def measure(session: Session, clusters: list[Cluster], prefix: str, table: Table) -> None:
@@ -58,13 +62,23 @@ def measure(session: Session, clusters: list[Cluster], prefix: str, table: Table
     for _ in session.rounds():
         for size in arguments.sizes:
             for column, sender in senders.items():
+                pids = sender.cluster.pids()
                 with sender.cluster.stable():
+                    before = processes.cpu_nanos(pids)
                     flood = sender.flood(size, arguments.seconds)
-                table.add(column, prefix, {size_label(size): flood.messages_per_second})
+                    micros = (processes.cpu_nanos(pids) - before) / 1e3 / len(pids) / flood.sent
+                label = size_label(size)
+                table.add(column, prefix, {label: flood.messages_per_second, f"{label}, CPU in µs": micros})
 
 
 def run(session: Session, arguments: argparse.Namespace) -> None:
-    selected = systems.select(arguments)
+    selected = []
+    for system in systems.select(arguments):
+        if system.name == CAROUSEL:
+            selected.append(dataclasses.replace(system, name=C_CLIENT, takes_load_bundle=False))
+            selected.append(dataclasses.replace(system, name=IN_PROCESS))
+        else:
+            selected.append(system)
     table = session.table(Table(COLUMNS, RATIOS))
     session.build_nodes(with_load_bundle=True)
     for crypto in arguments.crypto:
