@@ -5,6 +5,7 @@
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.4.0</version><relativePath>../../cnf</relativePath></parent>
   <artifactId>carousel.service.sam</artifactId>
   <name>Carousel Service SAM</name>
+  <properties><carousel.test.compilers>${carousel.optimising}</carousel.test.compilers></properties>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
