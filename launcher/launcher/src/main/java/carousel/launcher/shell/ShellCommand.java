@@ -54,7 +54,12 @@ public final class ShellCommand {
     /** Runs the client and exits with the status of the last command. */
     public static void main(String[] arguments) {
         ShellRequest usual = ShellRequest.ofUsualForm(List.of(arguments));
-        System.exit(usual == null ? ShellOptions.execute(arguments) : new ShellCommand(usual).call());
+        int status = usual == null ? ShellOptions.execute(arguments) : new ShellCommand(usual).call();
+        if (usual != null && !usual.interactive()) {
+            // No terminal needs restoring. From Java 21 on, System.exit would first load the logging framework.
+            Runtime.getRuntime().halt(status);
+        }
+        System.exit(status);
     }
 
     /** Returns the exit status. */
