@@ -74,16 +74,18 @@ final class Karaf {
         process.getOutputStream().flush();
         Await.until("Karaf is done with " + line, TIMEOUT, () -> console().indexOf(end + "\n", begin) >= 0);
         String all = console();
-        return output(line, all.substring(all.lastIndexOf('\n', begin) + 1, all.lastIndexOf(end)));
+        return output(line, mark, all.substring(all.lastIndexOf('\n', begin) + 1, all.lastIndexOf(end)));
     }
 
     /**
      * Extracts a command's output. Lines that end with a carriage return are the terminal's echo. Another thread
-     * redraws the prompt after each command, sometimes so late that it precedes the next output on the same line.
+     * redraws the prompt after each command, sometimes so late that it precedes the next output on the same line, and
+     * repeats the command or the mark that has been typed since.
      */
-    private static String output(String line, String console) {
+    private static String output(String line, String mark, String console) {
         return console.replaceAll("(?dm)^.*\r\n", "")
                 .replaceAll("\r?" + Pattern.quote(PROMPT) + " *(" + Pattern.quote(line) + ")?", "")
+                .replaceAll("\\b" + mark + "\\b", "")
                 .strip();
     }
 
