@@ -27,7 +27,7 @@ start_peer() {
     has_bundle carousel.cluster && has_bundle carousel.transport.udp || return 0
     mkdir "$work/peer"
     cp "$work/authkey" "$work/peer"
-    sed 's|/work/authkey$|/work/peer/authkey|' "$work/corosync.conf" > "$work/peer/corosync.conf"
+    sed '/keyfile:/s|authkey$|peer/authkey|' "$work/corosync.conf" > "$work/peer/corosync.conf"
     # The first node must get the sockets of the C clients.
     mkdir "$work/peer/etc"
     echo carousel.on-demand.carousel.ipc=never > "$work/peer/etc/framework.properties"
