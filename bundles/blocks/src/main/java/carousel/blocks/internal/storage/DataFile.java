@@ -30,6 +30,10 @@ final class DataFile {
         return NAMES.matcher(name).matches();
     }
 
+    static boolean isSegment(String name) {
+        return name.startsWith("log-");
+    }
+
     String name() {
         return name;
     }

@@ -25,7 +25,7 @@ public final class DiskStore implements ReplicaStore {
     /**
      * The sizes that tests reduce.
      *
-     * @param segmentBytes the length from which an append begins a new segment. Compaction deletes whole segments
+     * @param segmentBytes the length from which an append begins a new segment. Compaction drops whole segments
      * @param preallocationBytes the zeros that are written ahead of the log
      * @param snapshotSyncBytes the most snapshot data that stays unsynced. A large backlog would delay the log's syncs
      */
@@ -37,6 +37,7 @@ public final class DiskStore implements ReplicaStore {
     private final String owner;
     private final Sizes sizes;
     private final List<NewSnapshot> newSnapshots = new ArrayList<>();
+    private final SpareSegments spares;
     private Manifest manifest;
     private long nextFileNumber = 1;
     private long nextIndex = 1;
@@ -49,6 +50,7 @@ public final class DiskStore implements ReplicaStore {
         // The name must equal its stored form, in which UTF-8 has replaced any unpaired surrogate.
         this.owner = new String(owner.getBytes(UTF_8), UTF_8);
         this.sizes = sizes;
+        this.spares = new SpareSegments(directory);
         this.manifest = Manifest.empty(this.owner, nextFileNumber);
     }
 
@@ -197,7 +199,9 @@ public final class DiskStore implements ReplicaStore {
         syncLog();
         closeLastSegment();
         long number = nextFileNumber++;
-        LogSegment segment = LogSegment.create(directory, DataFile.segment(owner, number), sizes.preallocationBytes());
+        DataFile id = DataFile.segment(owner, number);
+        spares.reuseAs(id);
+        LogSegment segment = LogSegment.create(directory, id, sizes.preallocationBytes());
         lastSegment = segment;
         List<Segment> segments = new ArrayList<>(manifest.segments());
         segments.removeIf(earlier -> earlier.firstIndex() >= firstIndex);
@@ -225,7 +229,7 @@ public final class DiskStore implements ReplicaStore {
         return snapshot;
     }
 
-    /** Lists a durable snapshot in the manifest, and deletes the segments that it covers completely. */
+    /** Lists a durable snapshot in the manifest, and drops the segments that it covers completely. */
     private void compact(Snapshot snapshot) throws IOException {
         List<Segment> segments = manifest.segments();
         if (snapshot.index() + 1 >= nextIndex) {
@@ -247,6 +251,7 @@ public final class DiskStore implements ReplicaStore {
         perform(() -> {
             closeLastSegment();
             replaceManifest(null, null, List.of());
+            spares.deleteAll();
             nextIndex = 1;
         });
     }
@@ -259,7 +264,11 @@ public final class DiskStore implements ReplicaStore {
         obsolete.removeAll(next.fileNames());
         manifest = next;
         for (String name : obsolete) {
-            directory.delete(name);
+            if (DataFile.isSegment(name)) {
+                spares.add(name);
+            } else {
+                directory.delete(name);
+            }
         }
     }
 
@@ -278,13 +287,14 @@ public final class DiskStore implements ReplicaStore {
         }
     }
 
-    /** Syncs the log unless the store has failed, deletes uncommitted snapshots and unlocks the directory. */
+    /** Syncs the log unless the store has failed, deletes the unlisted files and unlocks the directory. */
     @Override
     @SuppressWarnings("try") // The resources are only there to be closed.
     public void close() throws IOException {
         try (directory;
                 Closeable log = this::closeLastSegment;
-                Closeable snapshots = this::discardNewSnapshots) {
+                Closeable snapshots = this::discardNewSnapshots;
+                Closeable spareFiles = spares::deleteAll) {
             if (lastSegment != null && failure == null) {
                 perform(lastSegment::syncIncludingMark);
             }

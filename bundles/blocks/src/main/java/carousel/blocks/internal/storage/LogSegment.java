@@ -1,10 +1,11 @@
 package carousel.blocks.internal.storage;
 
-import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -26,6 +27,10 @@ final class LogSegment implements Closeable {
     private final Directory.WritableFile file;
     private final RecordWriter records;
     private final int preallocationBytes;
+
+    /** The length of the old contents if the file is reused, otherwise 0. */
+    private long reusedBytes;
+
     private long allocatedBytes;
     private long syncedBytes;
     private int nextMarkOffset;
@@ -38,12 +43,18 @@ final class LogSegment implements Closeable {
         this.preallocationBytes = preallocationBytes;
     }
 
-    /** Creates an empty segment whose contents and name are durable. */
+    /**
+     * Creates an empty segment whose contents and name are durable. The file may be a former segment under a new name.
+     * Its old records are then invalid, because their checksums cover the old name.
+     */
     static LogSegment create(Directory directory, DataFile id, int preallocationBytes) throws IOException {
         LogSegment segment = new LogSegment(directory, id, PREAMBLE_BYTES, preallocationBytes);
         try {
+            segment.reusedBytes = directory.length(id.name());
+            segment.allocatedBytes = segment.reusedBytes;
             segment.writeMark();
             segment.writeMark();
+            segment.records.overwrite(List.of(), segment.reusedBytes);
             segment.file.sync();
             directory.sync();
             return segment;
@@ -84,7 +95,7 @@ final class LogSegment implements Closeable {
             for (byte[] entry = reader.tryRead(); entry != null; entry = reader.tryRead()) {
                 unmarked.add(entry);
             }
-            if (hasDataAfter(directory, id, reader.offset())) {
+            if (hasHeaderAt(directory, id, reader.offset())) {
                 LOG.info(
                         "Removing an incomplete write from {} in {} at offset {}",
                         id.name(),
@@ -115,14 +126,12 @@ final class LogSegment implements Closeable {
         return marks.getInt(offset + Long.BYTES) == expected ? length : 0;
     }
 
-    private static boolean hasDataAfter(Directory directory, DataFile id, long offset) throws IOException {
-        try (var in = new BufferedInputStream(directory.read(id.name()))) {
+    /** Returns whether a record begins at an offset. Zeros follow the last complete write. */
+    private static boolean hasHeaderAt(Directory directory, DataFile id, long offset) throws IOException {
+        try (InputStream in = directory.read(id.name())) {
             in.skipNBytes(offset);
-            int next = in.read();
-            while (next == 0) {
-                next = in.read();
-            }
-            return next > 0;
+            byte[] header = in.readNBytes(RecordWriter.HEADER_BYTES);
+            return !Arrays.equals(header, new byte[header.length]);
         }
     }
 
@@ -131,7 +140,7 @@ final class LogSegment implements Closeable {
     }
 
     void append(List<byte[]> entries) throws IOException {
-        records.write(entries);
+        records.overwrite(entries, reusedBytes);
         if (records.end() > allocatedBytes) {
             // A sync that does not change the length of the file needs no commit of the file system's journal.
             file.write(records.end(), ByteBuffer.allocate(preallocationBytes));

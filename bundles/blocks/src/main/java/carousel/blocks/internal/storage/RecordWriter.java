@@ -12,6 +12,9 @@ final class RecordWriter {
     /** Also bounds the direct buffer that the JDK allocates for a write. */
     private static final int BUFFER_BYTES = 64 << 10;
 
+    private static final int PAGE_BYTES = 4096;
+    private static final byte[] ZEROS = new byte[PAGE_BYTES + HEADER_BYTES];
+
     private final DataFile id;
     private final Directory.WritableFile file;
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
@@ -30,6 +33,30 @@ final class RecordWriter {
 
     /** Writes the records with as few system calls as the buffer allows. It does not sync them. */
     void write(List<byte[]> payloads) throws IOException {
+        add(payloads);
+        flush();
+    }
+
+    /**
+     * Writes the records into a file with old contents, and zeros after them. The zeros keep a reader away from the old
+     * contents. They fill their last page, because the kernel would otherwise have to read that page from the disk.
+     *
+     * @param oldBytes the length of the old contents
+     */
+    void overwrite(List<byte[]> payloads, long oldBytes) throws IOException {
+        add(payloads);
+        long recordsEnd = end + buffer.position();
+        long pageEnd = (recordsEnd + HEADER_BYTES + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+        int zeroBytes = (int) Math.max(0, Math.min(pageEnd, oldBytes) - recordsEnd);
+        if (buffer.remaining() < zeroBytes) {
+            flush();
+        }
+        buffer.put(ZEROS, 0, zeroBytes);
+        flush();
+        end = recordsEnd;
+    }
+
+    private void add(List<byte[]> payloads) throws IOException {
         for (byte[] payload : payloads) {
             if (buffer.remaining() < HEADER_BYTES) {
                 flush();
@@ -48,7 +75,6 @@ final class RecordWriter {
                 copied += length;
             }
         }
-        flush();
     }
 
     private void flush() throws IOException {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,7 +117,48 @@ class DiskStoreTest {
             for (int index = 1; index < 1000; index += 10) {
                 store.append(index, bytes(Collections.nCopies(10, "entry")));
                 StoredState.commitSnapshot(store, index + 5, List.of("state"));
-                assertEquals(3, directory.list().size(), directory.list()::toString);
+                // The manifest, the snapshot and the segment, and the previous segment as a spare file.
+                assertEquals(index == 1 ? 3 : 4, directory.list().size(), directory.list()::toString);
+            }
+        }
+        assertEquals(3, directory.list().size(), directory.list()::toString);
+    }
+
+    @Test
+    void keepsALimitedNumberOfSpareSegments() throws IOException {
+        MemoryDirectory directory = new MemoryDirectory();
+        try (ReplicaStore store = new DiskStore(directory, OWNER, SMALL)) {
+            store.open();
+            for (int index = 1; index <= 400; index += 10) {
+                store.append(index, bytes(Collections.nCopies(10, "entry")));
+            }
+            StoredState.commitSnapshot(store, 400, List.of("state"));
+            assertEquals(2 + SpareSegments.MAX_FILES, directory.list().size(), directory.list()::toString);
+            store.clear();
+            assertEquals(List.of(Manifest.NAME), directory.list());
+        }
+    }
+
+    @Test
+    void neverReadsTheOldRecordsOfAReusedSegment() throws IOException {
+        // The records have one size, so an old one begins wherever the new ones end. Some end in the second page.
+        for (int count : new int[] {0, 1, 254, 255, 300, 999, 1000, 1001}) {
+            MemoryDirectory directory = new MemoryDirectory();
+            ReplicaStore store = new DiskStore(directory, OWNER, new DiskStore.Sizes(100_000, 0, 50));
+            store.open();
+            store.append(1, bytes(Collections.nCopies(1000, "old.")));
+            StoredState.commitSnapshot(store, 1000, List.of("state"));
+            long oldBytes = directory.length("log-1");
+            List<String> entries = Collections.nCopies(count, "new.");
+            store.append(1001, bytes(entries));
+            store.sync();
+            assertEquals(List.of("log-3", Manifest.NAME, "snapshot-2"), directory.list());
+            assertTrue(directory.length("log-3") >= oldBytes, "The new segment is the old file");
+
+            for (int seed = 0; seed < 5; seed++) {
+                try (ReplicaStore next = new DiskStore(directory.afterPowerLoss(new Random(seed)), OWNER, SMALL)) {
+                    assertEquals(entries, StoredState.open(next).entries());
+                }
             }
         }
     }
