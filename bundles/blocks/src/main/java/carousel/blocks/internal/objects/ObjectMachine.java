@@ -90,8 +90,8 @@ public final class ObjectMachine implements Machine {
         String key = command.getString();
         long limitBytes = command.getLong();
         SharedState before = state;
-        Tree<byte[]> table = before.table(name);
-        byte[] previous = table.get(key);
+        Tree.Place<byte[]> place = before.table(name).find(key);
+        byte[] previous = place.value();
         byte[] value;
         int flags = 0;
         if (kind == ObjectCommands.ADD) {
@@ -104,7 +104,7 @@ public final class ObjectMachine implements Machine {
             }
             value = command.getNullableBytes();
         }
-        SharedState next = before.withEntry(name, table, key, previous, value);
+        SharedState next = before.withEntry(name, place, value);
         if ((flags & ObjectCommands.EPHEMERAL) != 0 && value != null) {
             next = next.withOwner(name, key, sender);
         }

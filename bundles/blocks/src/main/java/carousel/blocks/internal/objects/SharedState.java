@@ -69,14 +69,15 @@ public record SharedState(
 
     /** Sets an entry, or removes it if the value is null. The entry has no owner afterwards. */
     SharedState withEntry(String name, String key, byte @Nullable [] value) {
-        Tree<byte[]> table = table(name);
-        return withEntry(name, table, key, table.get(key), value);
+        return withEntry(name, table(name).find(key), value);
     }
 
-    /** Sets an entry for a caller that has already looked up its table and its previous value in this state. */
-    SharedState withEntry(
-            String name, Tree<byte[]> before, String key, byte @Nullable [] previous, byte @Nullable [] value) {
-        Tree<byte[]> after = before.with(key, value);
+    /** Sets an entry for a caller that has already found its place in this state. */
+    SharedState withEntry(String name, Tree.Place<byte[]> place, byte @Nullable [] value) {
+        String key = place.key();
+        byte[] previous = place.value();
+        Tree<byte[]> before = place.tree();
+        Tree<byte[]> after = place.with(value);
         long growth = previous != null && value != null
                 ? value.length - previous.length
                 : entryBytes(key, value) - entryBytes(key, previous);

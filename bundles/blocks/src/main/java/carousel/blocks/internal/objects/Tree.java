@@ -98,28 +98,77 @@ public final class Tree<V> {
 
     /** Returns a tree in which the key has the value, or is absent if the value is null. */
     public Tree<V> with(String key, @Nullable V value) {
-        if (value != null) {
-            return new Tree<>(put(root, key, value));
-        }
-        return get(key) == null ? this : new Tree<>(remove(Objects.requireNonNull(root), key));
+        return find(key).with(value);
     }
 
-    private static <V> Node<V> put(@Nullable Node<V> node, String key, V value) {
-        if (node == null) {
-            return new Node<>(key, value, null, null);
+    /** Searches for a key. A caller that reads its value and then changes it needs only this one search. */
+    Place<V> find(String key) {
+        // A subtree has at most 3/4 of its parent's weight, which bounds the height to 2.41 times the logarithm.
+        int maxHeight = (Integer.SIZE - Integer.numberOfLeadingZeros(size())) * 5 / 2;
+        @SuppressWarnings("unchecked")
+        Node<V>[] ancestors = (Node<V>[]) new Node<?>[maxHeight];
+        int depth = 0;
+        int order = 0;
+        Node<V> node = root;
+        while (node != null && (order = key.compareTo(node.key)) != 0) {
+            ancestors[depth++] = node;
+            node = order < 0 ? node.left : node.right;
         }
-        int order = key.compareTo(node.key);
-        if (order == 0) {
-            return new Node<>(node.key, value, node.left, node.right, node.size);
+        return new Place<>(this, key, node, ancestors, depth);
+    }
+
+    /** The place of a key in a tree, whether or not the key is present. */
+    static final class Place<V> {
+        private final Tree<V> tree;
+        private final String key;
+        private final @Nullable Node<V> node;
+        private final Node<V>[] ancestors;
+        private final int depth;
+
+        private Place(Tree<V> tree, String key, @Nullable Node<V> node, Node<V>[] ancestors, int depth) {
+            this.tree = tree;
+            this.key = key;
+            this.node = node;
+            this.ancestors = ancestors;
+            this.depth = depth;
         }
-        Node<V> child = order < 0 ? node.left : node.right;
-        Node<V> changed = put(child, key, value);
-        Node<V> left = order < 0 ? changed : node.left;
-        Node<V> right = order < 0 ? node.right : changed;
-        // A replaced value changes no size. Skipping the balance then avoids a cache miss for each sibling on the path.
-        return changed.size == size(child)
-                ? new Node<>(node.key, node.value, left, right, node.size)
-                : balance(node, left, right);
+
+        Tree<V> tree() {
+            return tree;
+        }
+
+        String key() {
+            return key;
+        }
+
+        /** Returns the value of the key, or null if it is absent. */
+        @Nullable
+        V value() {
+            return node == null ? null : node.value;
+        }
+
+        /** Returns a tree in which the key has the value, or is absent if the value is null. */
+        Tree<V> with(@Nullable V value) {
+            if (value == null) {
+                return node == null ? tree : new Tree<>(remove(Objects.requireNonNull(tree.root), key));
+            }
+            Node<V> old = node;
+            Node<V> changed = old == null
+                    ? new Node<>(key, value, null, null)
+                    : new Node<>(old.key, value, old.left, old.right, old.size);
+            for (int i = depth - 1; i >= 0; i--) {
+                Node<V> parent = ancestors[i];
+                boolean isLeft = old == null ? key.compareTo(parent.key) < 0 : parent.left == old;
+                Node<V> left = isLeft ? changed : parent.left;
+                Node<V> right = isLeft ? parent.right : changed;
+                // A replaced value changes no size. Skipping the balance then avoids a cache miss for each sibling.
+                changed = node == null
+                        ? balance(parent, left, right)
+                        : new Node<>(parent.key, parent.value, left, right, parent.size);
+                old = parent;
+            }
+            return new Tree<>(changed);
+        }
     }
 
     /** Removes a key that the subtree contains. */
