@@ -122,6 +122,12 @@ public final class Encoder {
         return this;
     }
 
+    /** Starts again, and reuses the memory. A buffer from {@link #toBuffer} becomes invalid. */
+    public Encoder clear() {
+        buffer.clear();
+        return this;
+    }
+
     /** Returns the number of bytes so far. */
     public int size() {
         return buffer.position();

@@ -267,11 +267,10 @@ final class StoreWriter {
 
     private static List<byte[]> encode(long firstIndex, List<RaftEntry> entries, long commitIndex) {
         List<byte[]> encoded = new ArrayList<>(entries.size());
+        Encoder out = new Encoder(entries.get(0).payload().sizeBytes());
         for (RaftEntry entry : entries) {
             // A crash can cut off the later entries, so an entry states nothing about them.
-            Encoder out = new Encoder(entry.payload().sizeBytes())
-                    .putLong(Math.min(commitIndex, firstIndex + encoded.size()));
-            entry.write(out);
+            entry.write(out.clear().putLong(Math.min(commitIndex, firstIndex + encoded.size())));
             encoded.add(out.toArray());
         }
         return encoded;

@@ -90,7 +90,7 @@ final class IncomingStream {
                 return;
             }
             if (started == null) {
-                beginMessage(length.clear().getInt(0));
+                beginMessage(length.clear().getInt(0), bytes, receiver);
             } else {
                 message = null;
                 receiver.accept(started.flip());
@@ -98,8 +98,12 @@ final class IncomingStream {
         }
     }
 
-    private void beginMessage(int messageBytes) {
-        if (messageBytes > 0 && messageBytes <= MAX_MESSAGE_BYTES) {
+    private void beginMessage(int messageBytes, ByteBuffer bytes, Consumer<ByteBuffer> receiver) {
+        if (messageBytes > 0 && messageBytes <= bytes.remaining()) { // Most messages fit into a segment.
+            ByteBuffer whole = bytes.slice(bytes.position(), messageBytes);
+            bytes.position(bytes.position() + messageBytes);
+            receiver.accept(whole);
+        } else if (messageBytes > 0 && messageBytes <= MAX_MESSAGE_BYTES) {
             message = ByteBuffer.allocate(messageBytes);
         } else {
             isForgotten = true; // The boundaries of the following messages are unknown.
