@@ -293,6 +293,11 @@ final class Roles {
                 && peer.lineage().equals(consensus.lineage())
                 && peer.term() == consensus.term()
                 && !peer.address().equals(consensus.address));
+        // The leader sends the first entries of its term only once. If this member has missed them, waiting for the
+        // leader to notice that its commits have stalled would take two ticks.
+        if (followed == null && !leaders.isEmpty() && consensus.outbox.usesDatagrams()) {
+            follower.probe();
+        }
         followed = leaders.isEmpty() ? null : leaders.get(0);
         VoterConfiguration configuration = consensus.configuration();
         isMemberAbsent =
