@@ -95,8 +95,7 @@ final class RaftOutbox {
             PeerConnection connection = connections.get(recipient);
             boolean mayWait = connection != null && (deferredBytes.containsKey(recipient) || !connection.hasUnsent());
             if (mayWait
-                    && deferredBytes.merge(recipient, sizeBytes, Integer::sum)
-                            > consensus.limits.streamWindowBytes() / 2) {
+                    && deferredBytes.merge(recipient, sizeBytes, Integer::sum) > consensus.limits.streamWindowBytes()) {
                 deferredBytes.remove(recipient);
             }
         }
