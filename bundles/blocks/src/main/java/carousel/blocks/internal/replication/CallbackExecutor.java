@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CallbackExecutor implements Executor {
     /** The default executor for futures and listeners. Its threads exit when they are idle. */
-    public static final Executor SHARED = new CallbackExecutor();
+    public static final CallbackExecutor SHARED = new CallbackExecutor();
 
     private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
 
@@ -29,19 +29,48 @@ public final class CallbackExecutor implements Executor {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isThreadOnItsWay = new AtomicBoolean();
 
-    /** Whether a thread has begun a task since the last thread found the queue empty. Only speed depends on it. */
-    private volatile boolean isBeingServed;
+    /** The tasks that wait for the end of a burst; see {@link #tryRunAfterBurst}. */
+    private final Queue<Runnable> afterBurst = new ConcurrentLinkedQueue<>();
+
+    /** The last thread that has begun a task since a thread found the queue empty. Only speed depends on it. */
+    private volatile @Nullable Thread serving;
+
+    /** The thread that is in {@link #collect}, and whether it has added a task. Only speed depends on them. */
+    private volatile @Nullable Thread collector;
+
+    private volatile boolean isCollecting;
 
     private volatile @Nullable Thread waiting;
 
-    private CallbackExecutor() {}
+    CallbackExecutor() {}
 
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
+        boolean mayWait = Thread.currentThread().equals(collector);
+        if (mayWait != isCollecting) {
+            isCollecting = mayWait;
+        }
         callThread();
-        if (!isBeingServed) {
+        if (!mayWait && serving == null) {
             LockSupport.unpark(waiting);
+        }
+    }
+
+    /**
+     * Runs code that adds many tasks. They start when it returns, or after about a millisecond if it takes longer. A
+     * thread that started on the first task would overtake the code, and would have to be woken again for each task.
+     */
+    public void collect(Runnable producer) {
+        collector = Thread.currentThread();
+        try {
+            producer.run();
+        } finally {
+            collector = null;
+            isCollecting = false;
+            if (serving == null && !tasks.isEmpty()) {
+                LockSupport.unpark(waiting);
+            }
         }
     }
 
@@ -51,25 +80,55 @@ public final class CallbackExecutor implements Executor {
         }
     }
 
+    /**
+     * Runs a task when the queued ones have run, or after about a millisecond if they take longer. The calling thread
+     * usually runs it, which saves a wake-up.
+     *
+     * @return false, without accepting the task, unless the caller is a task with further ones queued after it
+     */
+    public boolean tryRunAfterBurst(Runnable task) {
+        if (!Thread.currentThread().equals(serving) || tasks.isEmpty()) {
+            return false;
+        }
+        afterBurst.add(task);
+        callThread();
+        return true;
+    }
+
     private void runTasks() {
-        waiting = Thread.currentThread();
-        if (isBeingServed) {
+        Thread self = Thread.currentThread();
+        waiting = self;
+        if (serving != null || isCollecting) {
             LockSupport.parkNanos(PATIENCE_NANOS);
         }
         waiting = null;
         isThreadOnItsWay.set(false);
+        runAfterBurst();
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-            isBeingServed = true;
+            if (!self.equals(serving)) {
+                serving = self;
+            }
             if (!tasks.isEmpty()) {
                 callThread();
             }
-            try {
-                task.run();
-            } catch (RuntimeException | Error e) {
-                LOG.error("A callback failed", e);
-            }
-            var unused = Thread.interrupted(); // The interrupt status of one task must not reach the next.
+            run(task);
         }
-        isBeingServed = false;
+        serving = null;
+        runAfterBurst();
+    }
+
+    private void runAfterBurst() {
+        for (Runnable task = afterBurst.poll(); task != null; task = afterBurst.poll()) {
+            run(task);
+        }
+    }
+
+    private static void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            LOG.error("A callback failed", e);
+        }
+        var unused = Thread.interrupted(); // The interrupt status of one task must not reach the next.
     }
 }

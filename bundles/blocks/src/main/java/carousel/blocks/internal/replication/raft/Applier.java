@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
+import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.blocks.internal.replication.ChunkedSnapshots;
 import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.ReplicaMember;
@@ -24,12 +25,16 @@ import org.slf4j.LoggerFactory;
 final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
+    /** From this many results in a batch on, delivering them together saves more wake-ups than it costs. */
+    private static final int MANY_RESULTS = 4;
+
     private final Machine machine;
     private final Executor thread;
     private final ReplicaHost host;
 
     // Confined to the protocol thread.
     private List<Runnable> batch = new ArrayList<>();
+    private int resultCount;
     private long queuedIndex;
 
     private volatile long appliedIndex;
@@ -76,6 +81,7 @@ final class Applier {
 
     /** Queues a command, and completes the operation with its outcome if this member sent it. */
     void apply(ReplicaMember sender, long stamp, byte[] command, @Nullable PendingOperation<byte[]> operation) {
+        resultCount += operation == null ? 0 : 1;
         run(() -> {
             byte[] result;
             try {
@@ -162,19 +168,24 @@ final class Applier {
             return;
         }
         List<Runnable> tasks = batch;
+        boolean hasManyResults = resultCount >= MANY_RESULTS;
         batch = new ArrayList<>();
+        resultCount = 0;
         queuedIndex = index;
-        thread.execute(() -> {
-            try {
-                for (int i = 0; i < tasks.size() && !isStopped; i++) {
-                    tasks.get(i).run();
-                }
-                appliedIndex = index;
-            } catch (Throwable e) { // Code in other JVM languages can throw checked exceptions.
-                isStopped = true;
-                host.fail("state machine", e);
+        Runnable calls = () -> call(tasks, index);
+        thread.execute(hasManyResults ? () -> CallbackExecutor.SHARED.collect(calls) : calls);
+    }
+
+    private void call(List<Runnable> tasks, long index) {
+        try {
+            for (int i = 0; i < tasks.size() && !isStopped; i++) {
+                tasks.get(i).run();
             }
-        });
+            appliedIndex = index;
+        } catch (Throwable e) { // Code in other JVM languages can throw checked exceptions.
+            isStopped = true;
+            host.fail("state machine", e);
+        }
     }
 
     /** Skips the queued calls and reports the end of availability. */

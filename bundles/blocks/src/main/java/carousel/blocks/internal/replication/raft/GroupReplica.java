@@ -8,6 +8,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.totem.RingId;
 import carousel.blocks.internal.replication.BatchDelay;
+import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.blocks.internal.replication.Environment;
 import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.MemoryLimits;
@@ -45,8 +46,8 @@ public final class GroupReplica implements Replica {
     /** The number of tasks after which the protocol sends its output even if more tasks are queued. */
     private static final int MAX_BATCH = 512;
 
-    /** A longer datagram is part of a bulk transfer, which must not occupy the thread that passes the token. */
-    private static final int MAX_DISPATCHED_BYTES = 1024;
+    /** Only a bulk transfer has longer datagrams, and it must not occupy the thread that passes the token. */
+    private static final int MAX_DISPATCHED_BYTES = 16 << 10;
 
     private static final ReplicaDiagnosis CLOSED =
             new ReplicaDiagnosis(State.CLOSED, "This member has left its group.");
@@ -69,6 +70,10 @@ public final class GroupReplica implements Replica {
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicLong receivedBytes = new AtomicLong();
     private final AtomicBoolean hasDroppedMessage = new AtomicBoolean();
+
+    /** While this is true, a thread is certain to set it to false and then to schedule or run the queued tasks. */
+    private volatile boolean isSendDeferred;
+
     private volatile boolean isClosing;
     private volatile CpgSession session;
 
@@ -212,8 +217,29 @@ public final class GroupReplica implements Replica {
                 release);
         tasks.add(() -> action.accept(operation));
         batchDelay.submitted();
-        schedule();
+        scheduleSubmission();
         return operation.future;
+    }
+
+    /** The callbacks of one batch usually submit the next batch, and their thread can then send it too. */
+    private void scheduleSubmission() {
+        if (isSendDeferred) {
+            return;
+        }
+        isSendDeferred = true;
+        if (!environment.hasRealThreads() || !CallbackExecutor.SHARED.tryRunAfterBurst(this::sendDeferred)) {
+            isSendDeferred = false;
+            schedule();
+        }
+    }
+
+    private void sendDeferred() {
+        isSendDeferred = false;
+        if (engine.isReady() && isScheduled.compareAndSet(false, true)) {
+            runTasks();
+        } else {
+            schedule();
+        }
     }
 
     private <T> CompletableFuture<T> rejection(Kind kind, String reason) {
