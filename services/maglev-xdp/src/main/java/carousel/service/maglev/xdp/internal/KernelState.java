@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A loaded XDP program and the forwarding state in its maps. */
 final class KernelState implements AutoCloseable {
+    /** The argument of {@link #attendUntil} that never expires. */
+    static final long ALWAYS_ATTENDED = 0;
+
+    /** An argument of {@link #attendUntil} that has already expired. */
+    static final long UNATTENDED = 1;
+
     private static final int COUNTERS_BYTES = 64;
 
     /** The minimum number of lookup table slots: enough for several pools with tables of the default size. */
@@ -124,7 +130,7 @@ final class KernelState implements AutoCloseable {
         members.keySet().forEach(row -> backends.pathMtuBytes(row, now));
     }
 
-    /** Sets the time after which the program assumes that the node has stopped. 0 means never. */
+    /** Sets the time after which the program assumes that no plane takes the packets that it passes on. */
     void attendUntil(long nanos) throws SystemCallException {
         Memory value = new Memory(Long.BYTES);
         value.setLong(0, nanos);

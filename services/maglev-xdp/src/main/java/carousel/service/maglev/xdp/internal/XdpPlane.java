@@ -252,14 +252,25 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         }
         if (current.persistent()) {
             running.program().restorePins(Pins.maps(pinDirectory(current)));
-            running.attendUntil(nanoTime.getAsLong() + ATTENDANCE_NANOS);
         }
+        running.attendUntil(attendedUntilNanos(current));
         if (keeper != null) {
             running.setLocalBackends(keeper::isLocal);
         }
         running.expirePathMtus();
         attached = links.attach(running.program().entry("maglev"), ports, problems::add);
         running.releasePreviousState(); // only now does no earlier program use the backends' rows
+    }
+
+    /**
+     * Returns until when the program can rely on the next plane. Without that plane, the program must reply to
+     * oversized packets itself. Otherwise a client could connect, but its first full-sized segment would never arrive.
+     */
+    private long attendedUntilNanos(ForwardingSettings current) {
+        if (!(keeper instanceof DataPlane next && next.isForwarding())) {
+            return KernelState.UNATTENDED;
+        }
+        return current.persistent() ? nanoTime.getAsLong() + ATTENDANCE_NANOS : KernelState.ALWAYS_ATTENDED;
     }
 
     /** Installs the forwarding state in the running XDP program. Returns false if a new program must be loaded. */

@@ -280,6 +280,29 @@ class TwoServersTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {PlaneHost.V4, PlaneHost.V6})
+    void repliesToOversizedPacketsWhileTunHasFailed(String address) throws Exception {
+        String backend = address.replace("100", "2");
+        install(a, "none", "DOWN UP"); // takes over a persistent device of an earlier test, so that "clear" removes it
+        a.ask("clear");
+        lan.run("a", "ip link add carousel-test type bridge"); // takes the name of the TUN device
+        lan.run("a", "ip route add " + backend + " dev eth0 mtu lock 1400");
+        try {
+            lan.run("a", "ip neighbour replace " + backend + " dev eth0 lladdr 02:00:00:00:00:02 nud stale");
+            String status = a.ask("install eth0 DOWN UP");
+            assertTrue(status.startsWith("[eth0] 2 [") && status.contains("carousel-test"), status);
+            assertEquals("b", client.ask("open " + address + " 1"));
+            assertEquals("done", client.ask("write 5000"));
+            assertEquals("1", client.ask("read"), "the upload arrives");
+            assertTrue(lan.run("client", "ip route get " + address).contains("mtu 1400"));
+        } finally {
+            lan.run("a", "ip link del carousel-test; ip route del " + backend);
+            lan.run("client", "ip route flush cache; ip -6 route flush cache");
+        }
+        assertEquals(healthy("eth0"), a.ask("reconcile"));
+    }
+
     @Test
     void removesAddressesAndRulesWithTheConfiguration() throws Exception {
         install(a, "none", "UP UP");

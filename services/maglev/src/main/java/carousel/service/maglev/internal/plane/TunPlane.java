@@ -198,6 +198,11 @@ public final class TunPlane implements DataPlane, FlowKeeper, AutoCloseable {
     }
 
     @Override
+    public synchronized boolean isForwarding() {
+        return loop != null && !loop.hasExited();
+    }
+
+    @Override
     public Map<String, Long> counters() {
         Map<String, Long> counters = forwarder.counters(nanoTime.getAsLong());
         TunLoop running;
