@@ -18,14 +18,22 @@ SIOCETHTOOL = 0x8946
 OFFLOADS = {"tx": 0x17, "tso": 0x1f, "gso": 0x24, "gro": 0x2c}
 XDP = 37
 XDP_NATIVE = 1 << 2
+TIMEOUT_SECONDS = 60
 
 
 class Failure(Exception):
     """Something that ends the benchmark, with a sentence."""
 
 
-def run(*words, **options):
-    done = subprocess.run(words, capture_output=True, text=True, **options)
+class Timeout(Failure):
+    """A command did not finish in time, and was killed."""
+
+
+def run(*words, timeout=TIMEOUT_SECONDS, **options):
+    try:
+        done = subprocess.run(words, capture_output=True, text=True, timeout=timeout, **options)
+    except subprocess.TimeoutExpired as expired:
+        raise Timeout("%s did not finish within %g s" % (" ".join(words), timeout)) from expired
     if done.returncode != 0:
         raise Failure("%s: %s" % (" ".join(words), (done.stderr or done.stdout).strip()))
     return done.stdout

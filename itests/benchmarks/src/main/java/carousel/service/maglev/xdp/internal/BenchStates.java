@@ -25,6 +25,12 @@ final class BenchStates {
     static final int CONNECTIONS = 1 << 22;
     private static final int TABLE_SIZE = 65_537;
 
+    /**
+     * The MTU of the links to the backends in {@code maglevnetwork.py}. A client's packet of 1,500 bytes fits with its
+     * tunnel headers, so all compared balancers get segments of the same size.
+     */
+    private static final int MTU_BYTES = 1600;
+
     private BenchStates() {}
 
     static ForwardingState state(
@@ -35,7 +41,7 @@ final class BenchStates {
                 (Inet4Address) InetAddress.getByName("10.99.0.1"),
                 (Inet6Address) InetAddress.getByName("2001:db8:99::1"),
                 6080,
-                1500,
+                MTU_BYTES,
                 newFlowsPerSecond,
                 CONNECTIONS,
                 "bench",
