@@ -102,9 +102,10 @@ class Network:
 
     def poll_by_thread(self, name, device):
         """Gives the device's packets to a kernel thread, whose processor time tells what they cost; its number."""
+        earlier = set(os.listdir("/proc"))  # a deleted namespace can linger, with a thread of the same name
         self.offloads(name, device, gro=True)
         run(*self.inside(name, "sh", "-c", "echo 1 > /sys/class/net/%s/threaded" % device))
-        for process in filter(str.isdigit, os.listdir("/proc")):
+        for process in filter(str.isdigit, set(os.listdir("/proc")) - earlier):
             with contextlib.suppress(OSError), open("/proc/%s/comm" % process) as comm:
                 if comm.read().startswith("napi/%s-" % device):
                     return int(process)
