@@ -154,13 +154,27 @@ final class RollingCluster {
     }
 
     void upgrade(int id, EarlierDistribution from) throws Exception {
-        replace(id, home -> NodeProcess.unpack(from.currentArchive(), home));
+        upgrade(id, from, home -> {});
+    }
+
+    /** Upgrades a node, and replaces the user's bundles while it is stopped. */
+    void upgrade(int id, EarlierDistribution from, Version deployed) throws Exception {
+        replace(id, home -> {
+            NodeProcess.unpack(from.currentArchive(), home);
+            deployed.unpack(home);
+        });
     }
 
     void rollBack(int id, EarlierDistribution to) throws Exception {
+        rollBack(id, to, home -> {});
+    }
+
+    /** Rolls a node back, and replaces the user's bundles while it is stopped. */
+    void rollBack(int id, EarlierDistribution to, Version deployed) throws Exception {
         replace(id, home -> {
             clear(home);
             to.unpack(home);
+            deployed.unpack(home);
         });
     }
 

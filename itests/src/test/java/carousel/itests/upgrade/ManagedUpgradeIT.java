@@ -1,0 +1,395 @@
+package carousel.itests.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.blocks.Coordinator;
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.EarlierDistribution;
+import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.OrdersBundle;
+import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.Soak;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows docs/operating/upgrading.md with a managed, encrypted cluster that release 0.3.0 has created. The nodes have
+ * a cluster-wide bundle and setting, applications, changed backends, and locks and maps in data directories.
+ */
+@Soak.Slice5
+@Timeout(600)
+class ManagedUpgradeIT {
+    private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_3;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final List<Integer> ALL = List.of(1, 2, 3);
+    private static final Path RELEASED_BLOCKS = Path.of(System.getProperty("carousel.program"))
+            .resolveSibling("cnf/released/carousel/carousel.blocks/0.3.0/carousel.blocks-0.3.0.jar");
+
+    /** Real-time scheduling would starve concurrent tests, and a loaded machine needs a longer token timeout. */
+    private static final String SECTIONS = """
+            system {
+                sched_rr: no
+                move_to_root_cgroup: no
+            }
+            sam {
+                application {
+                    name: plain
+                    command: sleep 1000
+                }
+                application {
+                    name: single
+                    command: sh single.sh
+                    working_dir: %s
+                    singleton: yes
+                }
+            }
+            maglev {
+                pool {
+                    web {
+                        backends: 10.77.0.1 10.77.0.2
+                    }
+                }
+            }
+            totem {
+                token: 5000""";
+
+    private static final String SINGLETON = """
+            exec 9>> single.lock
+            flock -n 9 || echo two instances >> tokens
+            echo "$CAROUSEL_SAM_FENCING_TOKEN" >> tokens
+            exec sleep 1000
+            """;
+
+    @TempDir
+    Path directory;
+
+    private final AtomicLong entries = new AtomicLong();
+    private final Map<Integer, Long> lockTokens = new TreeMap<>();
+    private RollingCluster cluster;
+    private List<String> joinCommands = List.of();
+    private byte[] clusterKey = {};
+    private String hashKey = "";
+    private int ordersVersion;
+    private int limit;
+    private long ringSequence;
+    private int owner;
+    private int singletonStarts = 1;
+
+    @BeforeEach
+    void createCluster() {
+        cluster = new RollingCluster(directory, (peer, seed, sizes) -> new LedgerTraffic(peer, entries));
+    }
+
+    @AfterEach
+    void stopNodes() throws InterruptedException {
+        cluster.close();
+    }
+
+    @Test
+    void keepsAllStateThroughAnUpgradeAndARollback() throws Exception {
+        startRelease();
+        createState();
+        assertState();
+
+        Path blocks = Path.of(Coordinator.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        for (int id : ALL) {
+            checkWithNewRelease(id);
+            cluster.upgrade(id, RELEASE, home -> installBlocks(blocks, home));
+            assertReturned(id, false);
+        }
+
+        // The older release must read the files that the newer one writes.
+        rotateKey(2);
+        deployOrders(3);
+        cluster.rollBack(1, RELEASE, home -> installBlocks(RELEASED_BLOCKS, home));
+        assertReturned(1, true);
+        rotateKey(1);
+        moveSingletonToNodeOne();
+        assertState();
+
+        restartFromDisk();
+    }
+
+    private void startRelease() throws Exception {
+        Path release = directory.resolve("release");
+        RELEASE.unpack(release);
+        Path key = Files.writeString(release.resolve("etc/administration.key"), "a key for this test\n".repeat(16));
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));
+        Files.writeString(release.resolve("etc/carousel.administration.cfg"), "key=administration.key\n");
+        installBlocks(RELEASED_BLOCKS, release);
+        LedgerBundle.write(release.resolve("deploy/ledger.jar"));
+        Files.writeString(directory.resolve("single.sh"), SINGLETON);
+        cluster.start((id, home) -> setUp(release, id, home));
+    }
+
+    /** Runs init or join of the release, and starts the node. */
+    private NodeProcess setUp(Path release, int id, Path home) throws IOException, InterruptedException {
+        Path file = configuration(id);
+        List<String> command =
+                new ArrayList<>(List.of(release.resolve("bin/carousel").toString(), "cluster"));
+        command.addAll(List.of((id == 1 ? "init" : joinCommands.get(id - 2)).split(" ", 0)));
+        command.addAll(List.of("-c", file.toString(), "--name", "node" + id, "--address", "127.0.0." + id));
+        String output = run(command);
+        if (id == 1) {
+            joinCommands = Pattern.compile("join \\S+ CRSL1-\\S+")
+                    .matcher(output)
+                    .results()
+                    .map(match -> match.group())
+                    .toList();
+            Files.writeString(file, Files.readString(file).replace("totem {", SECTIONS.formatted(directory)));
+        }
+        NodeProcess node = new NodeProcess(release, home, List.of(), "-c", file.toString(), "--node", "node" + id);
+        if (id == 1) {
+            node.shell("cluster apply " + file);
+        } else {
+            node.await("node " + id + " has its vote", () -> hasVotes(node, id));
+            node.shell("cluster status --wait");
+        }
+        return node;
+    }
+
+    private void createState() throws Exception {
+        clusterKey = Files.readAllBytes(key(1));
+        assertTrue(Files.readString(configuration(1)).contains("crypto_cipher: aes256"));
+        NodeProcess first = cluster.node(1);
+        awaitAdministration(1);
+        deployOrders(1);
+        first.shell("config set orders limit=" + ++limit);
+
+        hashKey = awaitMatch(1, "cmapctl -q -g maglev.hash_key", "(\\w+)");
+        awaitMatch(1, "maglev drain 10.77.0.1", "(draining)");
+        first.shell("cmapctl -s maglev.pool.web.backend.10.77.0.3.weight u32 2");
+
+        openLedgers(ALL);
+        for (int id : ALL) {
+            acquireLock(id);
+            cluster.node(id).shell("ledger:append");
+            entries.incrementAndGet();
+        }
+        first.await("each data directory has a snapshot", () -> {
+            first.shell("ledger:pad");
+            return hasSnapshot(1) && hasSnapshot(2) && hasSnapshot(3);
+        });
+    }
+
+    private boolean hasSnapshot(int id) throws IOException {
+        try (Stream<Path> files = Files.walk(cluster.node(id).state().resolve("ledger"))) {
+            return files.anyMatch(file -> file.getFileName().toString().startsWith("snapshot-"));
+        }
+    }
+
+    private static void installBlocks(Path jar, Path home) throws IOException {
+        Files.copy(jar, home.resolve("deploy/carousel.blocks.jar"), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private void checkWithNewRelease(int id) throws IOException, InterruptedException {
+        NodeProcess node = cluster.node(id);
+        run(List.of(
+                Path.of(System.getProperty("full.dir"), "bin/carousel").toString(),
+                "check",
+                "--etc",
+                node.home().resolve("etc").toString(),
+                "--deploy",
+                node.deploy().toString(),
+                "--node",
+                "node" + id,
+                configuration(id).toString()));
+    }
+
+    /** Asserts that a restarted node has all state, and can change it. */
+    private void assertReturned(int id, boolean runsRelease) throws Exception {
+        NodeProcess node = cluster.node(id);
+        openLedgers(List.of(id));
+        for (String bundle : List.of("engine", "blocks")) {
+            String version = awaitMatch(id, "lb -s", "\\|carousel\\." + bundle + " \\((\\S+)\\)");
+            assertEquals(runsRelease, version.equals("0.3.0"), bundle + " " + version);
+        }
+        assertRingSequenceRose(id);
+        acquireLock(id);
+        if (id == owner) {
+            singletonStarts++;
+        }
+        assertStoredSettings(id);
+        awaitAdministration(id);
+        node.shell("config set orders limit=" + ++limit);
+        assertState();
+    }
+
+    private void assertState() throws Exception {
+        for (int id : ALL) {
+            NodeProcess node = cluster.node(id);
+            node.await("node " + id + " counts all votes", () -> hasVotes(node, ALL.size()));
+            awaitMatch(id, "cluster status", "(?s)(\\bcurrent\\b.*){3}");
+            assertStoredSettings(id);
+            awaitMatch(id, "sam", "(?m)^(plain) +running");
+            awaitMatch(id, "maglev", "(?s)(10.77.0.1) +draining.*10.77.0.2 +up.*10.77.0.3 +up");
+            assertEquals(entries + " " + entries, node.shell("ledger:audit"), "counter and entries of node " + id);
+            assertEquals("true", node.shell("ledger:held"), "the lock of node " + id);
+            for (int holder : ALL) {
+                assertEquals(holder + " " + lockTokens.get(holder), node.shell("ledger:holder lock" + holder));
+            }
+        }
+        awaitSingleton(ALL);
+    }
+
+    private void assertStoredSettings(int id) throws InterruptedException {
+        NodeProcess node = cluster.node(id);
+        Await.untilAsserted("node " + id + " has its keys, bundle and setting", TIMEOUT, () -> {
+            assertArrayEquals(clusterKey, Files.readAllBytes(key(id)));
+            assertEquals(hashKey, node.shell("cmapctl -q -g maglev.hash_key"));
+            assertEquals(
+                    ordersVersion + " " + limit, Files.readString(node.state().resolve("orders")));
+        });
+    }
+
+    /** Waits for one instance of the singleton. It must have restarted only when expected, each time with a higher token. */
+    private void awaitSingleton(List<Integer> ids) throws InterruptedException {
+        Await.untilAsserted("the singleton runs on one node", TIMEOUT, () -> {
+            List<Integer> owners = new ArrayList<>();
+            for (int id : ids) {
+                if (cluster.node(id).shell("sam").matches("(?s).*\nsingle +running.*")) {
+                    owners.add(id);
+                }
+            }
+            assertEquals(1, owners.size(), owners::toString);
+            List<Long> tokens = fencingTokens();
+            assertEquals(tokens.stream().distinct().sorted().toList(), tokens);
+            if (owner == 0) {
+                singletonStarts = tokens.size(); // A join can interrupt the quorum.
+            }
+            assertEquals(singletonStarts, tokens.size(), tokens::toString);
+            owner = owners.get(0);
+        });
+    }
+
+    private List<Long> fencingTokens() throws IOException {
+        return Files.readAllLines(directory.resolve("tokens")).stream()
+                .map(Long::valueOf)
+                .toList();
+    }
+
+    private void moveSingletonToNodeOne() throws Exception {
+        while (owner != 1) {
+            cluster.node(owner).shell("sam stop single");
+            singletonStarts++;
+            awaitSingleton(ALL);
+        }
+    }
+
+    /** In a rolling restart, a node could fetch everything from the others. Here each release has only its own files. */
+    private void restartFromDisk() throws Exception {
+        for (int id : List.of(3, 2, 1)) {
+            assertEquals(0, cluster.node(id).stop(), cluster.node(id)::log);
+        }
+        singletonStarts = fencingTokens().size() + 1;
+        List<Integer> majority = List.of(1, 2);
+        for (int id : majority) {
+            Files.deleteIfExists(cluster.node(id).state().resolve("orders"));
+            cluster.node(id).restart();
+            assertStoredSettings(id);
+        }
+        openLedgers(majority);
+        assertRingSequenceRose(1);
+        for (int id : majority) {
+            assertEquals(entries + " " + entries, cluster.node(id).shell("ledger:audit"));
+            acquireLock(id);
+        }
+        awaitSingleton(majority);
+    }
+
+    private void assertRingSequenceRose(int id) throws InterruptedException {
+        long sequence = Long.parseLong(awaitMatch(id, "carousel:ring", "Ring +\\d+\\.(\\p{XDigit}+)"), 16);
+        assertTrue(sequence > ringSequence, sequence + " after " + ringSequence);
+        ringSequence = sequence;
+    }
+
+    private void rotateKey(int id) throws IOException {
+        cluster.node(id).shell("cluster rotate-key");
+        byte[] rotated = Files.readAllBytes(key(id));
+        assertFalse(Arrays.equals(clusterKey, rotated), "the key has changed");
+        clusterKey = rotated;
+    }
+
+    private void deployOrders(int id) throws IOException {
+        ordersVersion++;
+        Path jar = OrdersBundle.write(directory.resolve("orders.jar"), ordersVersion + ".0.0", Map.of());
+        cluster.node(id).shell("deploy " + jar);
+    }
+
+    private void awaitAdministration(int id) throws InterruptedException {
+        awaitMatch(id, "on all 'echo here'", "(node1): here\nnode2: here\nnode3: here");
+    }
+
+    private void openLedgers(List<Integer> ids) throws InterruptedException {
+        for (int id : ids) {
+            awaitMatch(id, "ledger:open", "(\\w+)");
+        }
+        for (int id : ids) {
+            awaitMatch(id, "ledger:open", "^(AVAILABLE)$");
+        }
+    }
+
+    private void acquireLock(int id) throws IOException {
+        long token = Long.parseLong(cluster.node(id).shell("ledger:acquire lock" + id));
+        long earlier = Objects.requireNonNullElse(lockTokens.put(id, token), 0L);
+        assertTrue(token > earlier, token + " after " + earlier);
+    }
+
+    private static boolean hasVotes(NodeProcess node, int votes) throws IOException {
+        return node.shell("quorumtool -s")
+                .matches("(?s).*Quorate: +Yes.*Expected votes: +" + votes + "\n.*Total votes: +" + votes + "\n.*");
+    }
+
+    /** Repeats a command until its output contains the pattern, and returns the first group. */
+    private String awaitMatch(int id, String command, String pattern) throws InterruptedException {
+        StringBuilder group = new StringBuilder();
+        cluster.node(id).await("\"" + command + "\" on node " + id + " prints " + pattern, () -> {
+            String output = cluster.node(id).shell(command);
+            Matcher matcher = Pattern.compile(pattern).matcher(output);
+            assertTrue(matcher.find(), output);
+            group.append(matcher.group(1));
+            return true;
+        });
+        return group.toString();
+    }
+
+    private String run(List<String> command) throws IOException, InterruptedException {
+        ProgramRun run = ProgramRun.of(directory, command);
+        assertEquals(0, run.status(), run::toString);
+        return run.output();
+    }
+
+    private Path configuration(int id) {
+        return directory.resolve("etc" + id + "/corosync.conf");
+    }
+
+    private Path key(int id) {
+        return configuration(id).resolveSibling("authkey");
+    }
+}
