@@ -137,6 +137,8 @@ class SatelliteLocksIT {
         assertContains(
                 "No bundle on this node has opened a coordinator.",
                 assertThrows(IOException.class, () -> two.shell("coordinator")).toString());
+        Await.until(
+                "doctor reports the lost majority", TIMEOUT, () -> faults(three).contains("(NO_MAJORITY)"));
         await(three, "coordinator recover --force", "Node 3 is the only voter.");
         await(three, "probe:size", "" + ENTRIES);
     }
@@ -157,6 +159,15 @@ class SatelliteLocksIT {
             return true;
         });
         return result.toString();
+    }
+
+    private static String faults(NodeProcess node) throws InterruptedException {
+        try {
+            node.shell("doctor");
+            return "";
+        } catch (IOException exitStatus) {
+            return exitStatus.toString();
+        }
     }
 
     private void deploy(List<NodeProcess> nodes) throws Exception {

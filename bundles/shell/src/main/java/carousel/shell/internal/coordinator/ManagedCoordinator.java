@@ -1,24 +1,32 @@
 package carousel.shell.internal.coordinator;
 
+import carousel.api.diagnosis.Problem;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import java.lang.management.ManagementFactory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
 import javax.management.JMRuntimeException;
 import javax.management.MBeanServer;
+import javax.management.MBeanServerFactory;
 import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
+import javax.management.openmbean.CompositeData;
 import org.jspecify.annotations.Nullable;
 
 /** A client of the bean that {@code carousel.blocks.internal.jmx.CoordinatorMXBean} defines. */
 record ManagedCoordinator(ObjectName name) {
     /** Returns the open coordinators of this JVM, ordered by group and index. */
     static List<ManagedCoordinator> all() {
+        // Creating the server loads several hundred classes, which a node without coordinators does not need.
+        if (MBeanServerFactory.findMBeanServer(null).isEmpty()) {
+            return List.of();
+        }
         try {
             return server().queryNames(new ObjectName("carousel:type=Coordinator,group=*,index=*"), null).stream()
                     .map(ManagedCoordinator::new)
@@ -44,6 +52,29 @@ record ManagedCoordinator(ObjectName name) {
 
     long nodeId() throws CommandFailure {
         return attribute("NodeId", Long.class);
+    }
+
+    /** Returns the problem of a coordinator that serves no operations. A closed one has none. */
+    Optional<Problem> problem() {
+        CompositeData status;
+        try {
+            status = (CompositeData) server().getAttribute(name, "Status");
+        } catch (InstanceNotFoundException closed) {
+            return Optional.empty();
+        } catch (JMException e) {
+            throw new IllegalStateException(e);
+        }
+        Object state = status.get("state");
+        if (state.equals("AVAILABLE") || state.equals("CLOSED")) {
+            return Optional.empty();
+        }
+        return Optional.of(new Problem(
+                state.equals("JOINING") ? Problem.Severity.WARNING : Problem.Severity.CRITICAL,
+                "coordinator_down",
+                index() == 1 ? group() : group() + " " + index(),
+                Printable.of("The locks and maps of the group \"" + group() + "\" are unavailable (" + state + "). "
+                        + status.get("reason")),
+                "Run \"carousel coordinator\" on that node for details."));
     }
 
     <T> T attribute(String attribute, Class<T> type) throws CommandFailure {

@@ -1,5 +1,5 @@
 /**
- * The command {@code coordinator}. It reaches the coordinators through their JMX beans, because the bundle {@code
+ * The command {@code coordinator}, and the problems of coordinators. Both use the JMX beans, because the bundle {@code
  * carousel.blocks} is optional.
  */
 @NullMarked

@@ -3,6 +3,7 @@ package carousel.shell.internal.coordinator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.diagnosis.Problem;
 import carousel.shell.internal.support.TestShell;
 import carousel.text.command.CallerDirectory;
 import java.io.IOException;
@@ -176,6 +177,24 @@ public class CoordinatorCommandTest {
                 "coordinator", "bytes\n\nGroup      shop\nNode       2\nState      NO_MAJORITY\nReason     Why.");
         assertOutputContains("coordinator --json", "\"reachable_voters\": [2], \"state_bytes\": 1");
         assertEquals(0, shell.run("coordinator --group office").status());
+    }
+
+    @Test
+    void reportsUnavailableCoordinatorsAsProblems() throws Exception {
+        open("office", 1, "AVAILABLE");
+        open("office", 2, "JOINING");
+        open("old", 1, "CLOSED");
+        open("shop", 1, "FAILED");
+        List<Problem> problems =
+                new CoordinatorProblems().problems().toCompletableFuture().join();
+        assertEquals(
+                List.of("WARNING coordinator_down office 2", "CRITICAL coordinator_down shop"),
+                problems.stream()
+                        .map(problem -> problem.severity() + " " + problem.kind() + " " + problem.subject())
+                        .toList());
+        assertEquals(
+                "The locks and maps of the group \"shop\" are unavailable (FAILED). Why.",
+                problems.get(1).message());
     }
 
     @Test
