@@ -171,7 +171,6 @@ class MaglevIT {
         lab.awaitAgreement(1, 2);
     }
 
-    /** Clients of both families, and connections that were there before. */
     @Test
     void forwardsBothFamiliesThroughIpv6Tunnels() throws Exception {
         for (int number = 1; number <= 2; number++) {
@@ -194,6 +193,14 @@ class MaglevIT {
         }
         assertEquals(Set.of("b1", "b2", "b3"), names);
         set("vip.web.pool", "str", "far");
+        // The change ends the connections to the previous pool, so none may be opened before both have applied it.
+        Await.untilAsserted("both addresses use the new pool", MaglevLab.TIMEOUT, () -> {
+            for (int number = 1; number <= 2; number++) {
+                assertEquals(
+                        List.of("far", "far"),
+                        lab.values(number, "state", "pool").subList(0, 2));
+            }
+        });
         lab.awaitAgreement(1, 2);
         assertEquals(Set.of("b1", "b2", "b3"), responses());
         for (String key : List.of("vip.web.pool", "vip.six.addr", "vip.six.pool", "check.far.type")) {
