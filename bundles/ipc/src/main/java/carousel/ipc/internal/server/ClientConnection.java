@@ -97,6 +97,7 @@ final class ClientConnection implements IpcClient, ClientChannels.Listener {
     /** Whether {@link #serve()} is on the stack. A session may respond or close the connection during a request. */
     private boolean serving;
 
+    private final Runnable serveTask = this::serveAsScheduled;
     private boolean serveScheduled;
 
     private boolean isServingLongRequest;
@@ -259,11 +260,13 @@ final class ClientConnection implements IpcClient, ClientChannels.Listener {
 
     private void serveLater() {
         serveScheduled = true;
-        loop.execute(() -> {
-            serveScheduled = false;
-            release();
-            serve();
-        });
+        loop.execute(serveTask);
+    }
+
+    private void serveAsScheduled() {
+        serveScheduled = false;
+        release();
+        serve();
     }
 
     /** Lets the next {@code serve()} retry a request that was delayed for lack of capacity. */
