@@ -19,7 +19,7 @@ public record SharedState(
         Tree<LockQueue> locks,
         long bytes,
         @Nullable Staging staging) {
-    /** The heap of a tree node, a string and an array, without their contents. */
+    /** An upper estimate of the heap of an entry in a tree, without the contents of its string and its array. */
     public static final int ENTRY_OVERHEAD_BYTES = 128;
 
     /** The state of a new group. */

@@ -165,9 +165,9 @@ final class StateChunks {
          * hold the visible and the staged entries twice each, which is its whole heap.
          */
         private void addEntry(String key, byte[] value) {
-            Map.Entry<String, byte[]> same = known.table(table).entry(key);
-            state = same != null && Arrays.equals(same.getValue(), value)
-                    ? state.withEntry(table, same.getKey(), same.getValue())
+            Tree.Place<byte[]> same = known.table(table).find(key);
+            state = Arrays.equals(same.value(), value)
+                    ? state.withEntry(table, same.key(), same.value())
                     : state.withEntry(table, key, value);
         }
 

@@ -1,99 +1,55 @@
 package carousel.blocks.internal.objects;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable sorted map with string keys. A change returns a new tree that shares all but O(log n) nodes with the old
  * one. A reference to a tree is therefore a snapshot that costs no copy, and readers need no lock.
  *
- * <p>The tree is weight-balanced: no subtree is more than three times as heavy as its sibling.
+ * <p>It is a B+ tree. Each change moves the nodes on its path to new memory, so each level of a search is likely to
+ * miss the CPU's caches, and a binary tree would have four times as many levels.
  */
 public final class Tree<V> {
-    private static final int MAX_WEIGHT_RATIO = 3;
-    private static final int DOUBLE_ROTATION_RATIO = 2;
+    /** All nodes have at most this many slots. */
+    private static final int MAX_SLOTS = 32;
 
-    private static final class Node<V> implements Map.Entry<String, V> {
-        final String key;
-        final V value;
-        final @Nullable Node<V> left;
-        final @Nullable Node<V> right;
-        final int size;
+    /** All nodes but the root have at least this many slots. A root that is not a leaf has at least two. */
+    private static final int MIN_SLOTS = 8;
 
-        Node(String key, V value, @Nullable Node<V> left, @Nullable Node<V> right) {
-            this(key, value, left, right, size(left) + 1 + size(right));
-        }
+    private final TreeNode root;
 
-        Node(String key, V value, @Nullable Node<V> left, @Nullable Node<V> right, int size) {
-            this.key = key;
-            this.value = value;
-            this.left = left;
-            this.right = right;
-            this.size = size;
-        }
+    /** The number of levels below the root. All leaves are on the last one. */
+    private final int height;
 
-        Node<V> withChildren(@Nullable Node<V> newLeft, @Nullable Node<V> newRight) {
-            return new Node<>(key, value, newLeft, newRight);
-        }
+    private final int size;
 
-        @Override
-        public String getKey() {
-            return key;
-        }
-
-        @Override
-        public V getValue() {
-            return value;
-        }
-
-        @Override
-        public V setValue(V replacement) {
-            throw new UnsupportedOperationException("The tree is immutable.");
-        }
-    }
-
-    private final @Nullable Node<V> root;
-
-    private Tree(@Nullable Node<V> root) {
+    private Tree(TreeNode root, int height, int size) {
         this.root = root;
+        this.height = height;
+        this.size = size;
     }
 
     /** Returns a tree without entries. */
     public static <V> Tree<V> empty() {
-        return new Tree<>(null);
+        return new Tree<>(TreeNode.EMPTY, 0, 0);
     }
 
     /** Returns the number of entries, in constant time. */
     public int size() {
-        return size(root);
+        return size;
     }
 
-    private static int size(@Nullable Node<?> node) {
-        return node == null ? 0 : node.size;
+    /** Returns the number of levels below the root. */
+    int height() {
+        return height;
     }
 
     /** Returns the value of a key, or null if the key is absent. */
     public @Nullable V get(String key) {
-        Map.Entry<String, V> entry = entry(key);
-        return entry == null ? null : entry.getValue();
-    }
-
-    /** Returns the stored key and its value, or null if the key is absent. */
-    Map.@Nullable Entry<String, V> entry(String key) {
-        Node<V> node = root;
-        while (node != null) {
-            int order = key.compareTo(node.key);
-            if (order == 0) {
-                return node;
-            }
-            node = order < 0 ? node.left : node.right;
-        }
-        return null;
+        return find(key).value();
     }
 
     /** Returns a tree in which the key has the value, or is absent if the value is null. */
@@ -103,123 +59,98 @@ public final class Tree<V> {
 
     /** Searches for a key. A caller that reads its value and then changes it needs only this one search. */
     Place<V> find(String key) {
-        // A subtree has at most 3/4 of its parent's weight, which bounds the height to 2.41 times the logarithm.
-        int maxHeight = (Integer.SIZE - Integer.numberOfLeadingZeros(size())) * 5 / 2;
-        @SuppressWarnings("unchecked")
-        Node<V>[] ancestors = (Node<V>[]) new Node<?>[maxHeight];
-        int depth = 0;
-        int order = 0;
-        Node<V> node = root;
-        while (node != null && (order = key.compareTo(node.key)) != 0) {
-            ancestors[depth++] = node;
-            node = order < 0 ? node.left : node.right;
+        long path = 0;
+        TreeNode node = root;
+        for (int level = height; level > 0; level--) {
+            int index = node.childIndex(key);
+            path = path * MAX_SLOTS + index;
+            node = node.child(index);
         }
-        return new Place<>(this, key, node, ancestors, depth);
+        return new Place<>(this, key, path, node, node.search(key));
     }
 
     /** The place of a key in a tree, whether or not the key is present. */
     static final class Place<V> {
         private final Tree<V> tree;
         private final String key;
-        private final @Nullable Node<V> node;
-        private final Node<V>[] ancestors;
-        private final int depth;
 
-        private Place(Tree<V> tree, String key, @Nullable Node<V> node, Node<V>[] ancestors, int depth) {
+        /** The child index on each level, as the digits of a number. With 2^31 entries, a tree has ten such levels. */
+        private final long path;
+
+        private final TreeNode leaf;
+
+        /** The result of {@link TreeNode#search} in the leaf. */
+        private final int index;
+
+        private Place(Tree<V> tree, String key, long path, TreeNode leaf, int index) {
             this.tree = tree;
             this.key = key;
-            this.node = node;
-            this.ancestors = ancestors;
-            this.depth = depth;
+            this.path = path;
+            this.leaf = leaf;
+            this.index = index;
         }
 
         Tree<V> tree() {
             return tree;
         }
 
+        /** Returns the key. If it is present, this is the instance that the tree contains. */
         String key() {
-            return key;
+            return index < 0 ? key : leaf.key(index);
         }
 
         /** Returns the value of the key, or null if it is absent. */
         @Nullable
         V value() {
-            return node == null ? null : node.value;
+            return index < 0 ? null : leaf.value(index);
         }
 
         /** Returns a tree in which the key has the value, or is absent if the value is null. */
         Tree<V> with(@Nullable V value) {
             if (value == null) {
-                return node == null ? tree : new Tree<>(remove(Objects.requireNonNull(tree.root), key));
+                return index < 0 ? tree : tree.withLeaf(path, leaf.splice(index, index + 1, TreeNode.EMPTY), -1);
             }
-            Node<V> old = node;
-            Node<V> changed = old == null
-                    ? new Node<>(key, value, null, null)
-                    : new Node<>(old.key, value, old.left, old.right, old.size);
-            for (int i = depth - 1; i >= 0; i--) {
-                Node<V> parent = ancestors[i];
-                boolean isLeft = old == null ? key.compareTo(parent.key) < 0 : parent.left == old;
-                Node<V> left = isLeft ? changed : parent.left;
-                Node<V> right = isLeft ? parent.right : changed;
-                // A replaced value changes no size. Skipping the balance then avoids a cache miss for each sibling.
-                changed = node == null
-                        ? balance(parent, left, right)
-                        : new Node<>(parent.key, parent.value, left, right, parent.size);
-                old = parent;
-            }
-            return new Tree<>(changed);
+            return index < 0
+                    ? tree.withLeaf(path, leaf.splice(~index, ~index, TreeNode.leaf(key, value)), 1)
+                    : tree.withLeaf(path, leaf.withSlot(index, value), 0);
         }
     }
 
-    /** Removes a key that the subtree contains. */
-    private static <V> @Nullable Node<V> remove(Node<V> node, String key) {
-        int order = key.compareTo(node.key);
-        if (order < 0) {
-            return balance(node, remove(Objects.requireNonNull(node.left), key), node.right);
+    private Tree<V> withLeaf(long path, TreeNode leaf, int addedEntries) {
+        TreeNode top = replaceLeaf(root, height, path, leaf);
+        int newSize = size + addedEntries;
+        if (top.size() > MAX_SLOTS) {
+            return new Tree<>(parentOf(top), height + 1, newSize);
         }
-        if (order > 0) {
-            return balance(node, node.left, remove(Objects.requireNonNull(node.right), key));
-        }
-        if (node.right == null) {
-            return node.left;
-        }
-        Node<V> successor = node.right;
-        while (successor.left != null) {
-            successor = successor.left;
-        }
-        return balance(successor, node.left, remove(node.right, successor.key));
+        return height > 0 && top.size() == 1
+                ? new Tree<>(top.child(0), height - 1, newSize)
+                : new Tree<>(top, height, newSize);
     }
 
-    /** Joins an entry and two subtrees that were balanced before one of them gained or lost one entry. */
-    private static <V> Node<V> balance(Node<V> entry, @Nullable Node<V> left, @Nullable Node<V> right) {
-        if (right != null && weight(right) > MAX_WEIGHT_RATIO * weight(left)) {
-            Node<V> inner = right.left;
-            return inner == null || weight(inner) < DOUBLE_ROTATION_RATIO * weight(right.right)
-                    ? right.withChildren(entry.withChildren(left, inner), right.right)
-                    : inner.withChildren(
-                            entry.withChildren(left, inner.left), right.withChildren(inner.right, right.right));
+    /** Returns a subtree with another leaf. Its top node may have one slot too many or too few. */
+    private static TreeNode replaceLeaf(TreeNode node, int level, long path, TreeNode leaf) {
+        if (level == 0) {
+            return leaf;
         }
-        if (left != null && weight(left) > MAX_WEIGHT_RATIO * weight(right)) {
-            Node<V> inner = left.right;
-            return inner == null || weight(inner) < DOUBLE_ROTATION_RATIO * weight(left.left)
-                    ? left.withChildren(left.left, entry.withChildren(inner, right))
-                    : inner.withChildren(
-                            left.withChildren(left.left, inner.left), entry.withChildren(inner.right, right));
+        int index = (int) (path >>> (Integer.numberOfTrailingZeros(MAX_SLOTS) * (level - 1))) & (MAX_SLOTS - 1);
+        TreeNode child = replaceLeaf(node.child(index), level - 1, path, leaf);
+        if (child.size() < MIN_SLOTS) {
+            return index == 0
+                    ? node.splice(0, 2, parentOf(child.followedBy(node.child(1))))
+                    : node.splice(
+                            index - 1, index + 1, parentOf(node.child(index - 1).followedBy(child)));
         }
-        return entry.withChildren(left, right);
+        return child.size() <= MAX_SLOTS && child.key(0).equals(node.key(index))
+                ? node.withSlot(index, child)
+                : node.splice(index, index + 1, parentOf(child));
     }
 
-    private static long weight(@Nullable Node<?> node) {
-        return size(node) + 1L;
-    }
-
-    /** Returns the number of nodes on the longest path from the root. */
-    int height() {
-        return height(root);
-    }
-
-    private static int height(@Nullable Node<?> node) {
-        return node == null ? 0 : 1 + Math.max(height(node.left), height(node.right));
+    /** Returns a parent whose child is a node, or whose two children are its halves if it is too large. */
+    private static TreeNode parentOf(TreeNode node) {
+        int half = node.size() / 2;
+        return node.size() <= MAX_SLOTS
+                ? TreeNode.parent(node)
+                : TreeNode.parent(node.splice(half, node.size(), TreeNode.EMPTY), node.splice(0, half, TreeNode.EMPTY));
     }
 
     /** Returns all entries in the order of their keys. */
@@ -229,34 +160,49 @@ public final class Tree<V> {
 
     /** Returns the entries whose keys start with the prefix, in the order of their keys. */
     public Iterable<Map.Entry<String, V>> entries(String prefix) {
-        return () -> new PrefixIterator<>(root, prefix);
+        return () -> new PrefixIterator(prefix);
     }
 
-    private static final class PrefixIterator<V> implements Iterator<Map.Entry<String, V>> {
+    private final class PrefixIterator implements Iterator<Map.Entry<String, V>> {
         private final String prefix;
 
-        /** The nodes that are not visited yet and whose left subtrees are. The first is the next entry. */
-        private final Deque<Node<V>> path = new ArrayDeque<>();
+        // The path to the next entry. Level 0 is its leaf, whose index is beyond the last slot after the last entry.
+        private final TreeNode[] nodes = new TreeNode[height + 1];
+        private final int[] indexes = new int[height + 1];
 
-        PrefixIterator(@Nullable Node<V> root, String prefix) {
+        PrefixIterator(String prefix) {
             this.prefix = prefix;
-            descend(root);
+            nodes[height] = root;
+            for (int level = height; level > 0; level--) {
+                indexes[level] = nodes[level].childIndex(prefix);
+                nodes[level - 1] = nodes[level].child(indexes[level]);
+            }
+            int index = nodes[0].search(prefix);
+            moveTo(index < 0 ? ~index : index);
         }
 
-        private void descend(@Nullable Node<V> subtree) {
-            for (Node<V> node = subtree; node != null; ) {
-                if (node.key.compareTo(prefix) < 0) {
-                    node = node.right;
-                } else {
-                    path.push(node);
-                    node = node.left;
-                }
+        /** Moves to a slot of the current leaf, or to the next leaf if the current one ends before that slot. */
+        private void moveTo(int index) {
+            indexes[0] = index;
+            if (index < nodes[0].size()) {
+                return;
+            }
+            int level = 1;
+            while (level <= height && indexes[level] == nodes[level].size() - 1) {
+                level++;
+            }
+            if (level > height) {
+                return;
+            }
+            for (indexes[level]++; level > 0; level--) {
+                nodes[level - 1] = nodes[level].child(indexes[level]);
+                indexes[level - 1] = 0;
             }
         }
 
         @Override
         public boolean hasNext() {
-            return !path.isEmpty() && path.element().key.startsWith(prefix);
+            return indexes[0] < nodes[0].size() && nodes[0].key(indexes[0]).startsWith(prefix);
         }
 
         @Override
@@ -264,9 +210,9 @@ public final class Tree<V> {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            Node<V> node = path.pop();
-            descend(node.right);
-            return node;
+            Map.Entry<String, V> entry = Map.entry(nodes[0].key(indexes[0]), nodes[0].value(indexes[0]));
+            moveTo(indexes[0] + 1);
+            return entry;
         }
     }
 }
