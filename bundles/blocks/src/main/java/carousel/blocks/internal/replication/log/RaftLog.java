@@ -1,6 +1,7 @@
 package carousel.blocks.internal.replication.log;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,11 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The recent entries of the log, in memory. The entries up to the base are covered by the state machine. */
 public final class RaftLog {
-    /** An entry, and the total size of all entries up to and including it. */
-    private record Slot(RaftEntry entry, long endBytes) {}
+    private static final int MIN_SLOTS = 64;
 
     /** The entries from {@link #head} on. Discarded slots before it are null until the list is compacted. */
-    private final List<@Nullable Slot> slots = new ArrayList<>();
+    private final List<@Nullable RaftEntry> slots = new ArrayList<>();
+
+    /**
+     * For each slot, the total size of all entries up to and including it. Old entries have left the CPU's caches, and
+     * with this array they can be discarded without being read.
+     */
+    private long[] slotEndBytes = new long[MIN_SLOTS];
 
     private final TreeMap<Long, VoterConfiguration> configurations = new TreeMap<>();
     private VoterConfiguration latest = VoterConfiguration.NONE;
@@ -56,15 +62,15 @@ public final class RaftLog {
     }
 
     public RaftEntry get(long index) {
-        return slot(index).entry();
+        return Objects.requireNonNull(slots.get(slot(index)));
     }
 
-    private Slot slot(long index) {
-        return Objects.requireNonNull(slots.get(head + (int) (index - base.index() - 1)));
+    private int slot(long index) {
+        return head + (int) (index - base.index() - 1);
     }
 
     private long endBytes(long index) {
-        return index <= base.index() ? baseBytes : slot(index).endBytes();
+        return index <= base.index() ? baseBytes : slotEndBytes[slot(index)];
     }
 
     /** Returns the size of the entries after an index. */
@@ -74,7 +80,11 @@ public final class RaftLog {
     }
 
     public void append(RaftEntry entry) {
-        slots.add(new Slot(entry, endBytes(lastIndex()) + entry.payload().sizeBytes()));
+        if (slots.size() == slotEndBytes.length) {
+            slotEndBytes = Arrays.copyOf(slotEndBytes, 2 * slots.size());
+        }
+        slotEndBytes[slots.size()] = endBytes(lastIndex()) + entry.payload().sizeBytes();
+        slots.add(entry);
         if (entry.payload() instanceof VoterConfiguration configuration) {
             configurations.put(lastIndex(), configuration);
             latest = configuration;
@@ -83,24 +93,32 @@ public final class RaftLog {
 
     /** Removes the entries from an index on. */
     public void truncate(long firstIndex) {
-        slots.subList(head + (int) (firstIndex - base.index() - 1), slots.size())
-                .clear();
+        slots.subList(slot(firstIndex), slots.size()).clear();
         configurations.tailMap(firstIndex).clear();
         latest = configurationAt(firstIndex);
     }
 
     /** Discards the oldest entries, at most up to an index, until the log fits into a size. */
     public void discard(long maxIndex, long retainedBytes) {
-        while (base.index() < maxIndex && bytesAfter(base.index()) > retainedBytes) {
-            Slot first = slot(base.index() + 1);
-            base = new LogPosition(first.entry().term(), base.index() + 1);
-            baseBytes = first.endBytes();
-            slots.set(head++, null);
-            if (first.entry().payload() instanceof VoterConfiguration) {
-                configurations.headMap(base.index()).clear();
-            }
+        long index = base.index();
+        while (index < maxIndex && bytesAfter(index) > retainedBytes) {
+            index++;
+        }
+        if (index == base.index()) {
+            return;
+        }
+        LogPosition newBase = positionAt(index);
+        baseBytes = endBytes(index);
+        for (int end = slot(index); head <= end; head++) {
+            slots.set(head, null);
+        }
+        base = newBase;
+        Long configurationIndex = configurations.floorKey(index);
+        if (configurationIndex != null && configurations.size() > 1) {
+            configurations.headMap(configurationIndex).clear();
         }
         if (head > slots.size() / 2) {
+            slotEndBytes = Arrays.copyOfRange(slotEndBytes, head, slots.size() + MIN_SLOTS);
             slots.subList(0, head).clear();
             head = 0;
         }
