@@ -217,15 +217,19 @@ public final class DistributedMap<V> {
     }
 
     private Optional<V> decode(byte @Nullable [] bytes) {
-        return bytes == null
+        return decodeCopy(bytes == null ? null : bytes.clone());
+    }
+
+    private Optional<V> decodeCopy(byte @Nullable [] copy) {
+        return copy == null
                 ? Optional.empty()
-                : Optional.of(Objects.requireNonNull(codec.decode(bytes.clone()), "The codec returned null."));
+                : Optional.of(Objects.requireNonNull(codec.decode(copy), "The codec returned null."));
     }
 
     /** The codec's own exception would look as if the write had failed. */
     private Optional<V> decodePrevious(String key, byte @Nullable [] previous) {
         try {
-            return decode(previous);
+            return decodeCopy(previous); // Each result has its own array.
         } catch (RuntimeException e) {
             OutcomeUnknownException failure = new OutcomeUnknownException(
                     CorosyncStatus.INTERRUPT,

@@ -2,6 +2,7 @@ package carousel.blocks.internal.replication.log;
 
 import carousel.blocks.internal.replication.log.Payload.Command;
 import carousel.blocks.internal.replication.log.Payload.CommandReference;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +33,14 @@ public final class RequestCache {
     }
 
     public @Nullable Command takeOldest() {
-        return commands.isEmpty()
-                ? null
-                : take(commands.values().iterator().next().id());
+        if (commands.isEmpty()) {
+            return null;
+        }
+        Iterator<Command> oldestFirst = commands.values().iterator();
+        Command oldest = oldestFirst.next();
+        oldestFirst.remove();
+        sizeBytes -= oldest.sizeBytes();
+        return oldest;
     }
 
     /** Removes and returns the command that the leader has named, or returns null if it is missing. */
