@@ -20,6 +20,9 @@ final class CommitNotices {
      */
     private static final int SERIES_COMMANDS = 4;
 
+    /** A follower can apply this many entries during a sync. Applying many more at once would delay the next one. */
+    private static final int MAX_UNANNOUNCED_ENTRIES = 32;
+
     private final Consensus consensus;
 
     /** The index of each process's last command. Its application waits for the result, so its notice never waits. */
@@ -64,6 +67,7 @@ final class CommitNotices {
     long announceWithAppend() {
         if (seriesProcess() != consensus.process()
                 || !consensus.outbox.usesDatagrams()
+                || consensus.commitIndex() - announcedIndex >= MAX_UNANNOUNCED_ENTRIES
                 || seenMillis - announcedMillis >= RaftOutbox.DEFERRAL_MILLIS) {
             announce();
         }
