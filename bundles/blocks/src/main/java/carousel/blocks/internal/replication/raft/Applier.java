@@ -168,23 +168,31 @@ final class Applier {
             return;
         }
         List<Runnable> tasks = batch;
-        boolean hasManyResults = resultCount >= MANY_RESULTS;
+        // The callbacks start when half of the batch is applied. They then run in parallel with the other half, but
+        // are too far behind to overtake it.
+        int collectedCount = resultCount >= MANY_RESULTS ? tasks.size() / 2 : 0;
         batch = new ArrayList<>();
         resultCount = 0;
         queuedIndex = index;
-        Runnable calls = () -> call(tasks, index);
-        thread.execute(hasManyResults ? () -> CallbackExecutor.SHARED.collect(calls) : calls);
+        thread.execute(() -> call(tasks, collectedCount, index));
     }
 
-    private void call(List<Runnable> tasks, long index) {
+    private void call(List<Runnable> tasks, int collectedCount, long index) {
         try {
-            for (int i = 0; i < tasks.size() && !isStopped; i++) {
-                tasks.get(i).run();
+            if (collectedCount > 0) {
+                CallbackExecutor.SHARED.collect(() -> runRange(tasks, 0, collectedCount));
             }
+            runRange(tasks, collectedCount, tasks.size());
             appliedIndex = index;
         } catch (Throwable e) { // Code in other JVM languages can throw checked exceptions.
             isStopped = true;
             host.fail("state machine", e);
+        }
+    }
+
+    private void runRange(List<Runnable> tasks, int from, int to) {
+        for (int i = from; i < to && !isStopped; i++) {
+            tasks.get(i).run();
         }
     }
 
