@@ -72,6 +72,19 @@ class DatagramRouteTest {
         });
     }
 
+    /** The clock stands still, so only the number of entries can make the leader announce its commits. */
+    @Test
+    void followerAppliesALongSeriesBeforeItEnds() {
+        forEachSeed(64 << 20, (cluster, leader, follower, other) -> {
+            long startMillis = cluster.group.clockMillis();
+            cluster.write(leader, 100);
+            assertEquals(startMillis, cluster.group.clockMillis());
+            int applied = Math.max(
+                    cluster.commands(follower).size(), cluster.commands(other).size());
+            assertTrue(applied >= 100 - 32, applied + " commands are applied");
+        });
+    }
+
     @Test
     void leaderIsReplacedWithinASecondWhileTheRingStalls() {
         forEachSeed((cluster, leader, follower, other) -> {
