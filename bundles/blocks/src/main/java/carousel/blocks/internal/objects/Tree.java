@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * miss the CPU's caches, and a binary tree would have four times as many levels.
  */
 public final class Tree<V> {
+    private static final int SLOT_INDEX_BITS = 5;
+
     /** All nodes have at most this many slots. */
-    private static final int MAX_SLOTS = 32;
+    private static final int MAX_SLOTS = 1 << SLOT_INDEX_BITS;
 
     /** All nodes but the root have at least this many slots. A root that is not a leaf has at least two. */
     private static final int MIN_SLOTS = 8;
@@ -63,7 +65,7 @@ public final class Tree<V> {
         TreeNode node = root;
         for (int level = height; level > 0; level--) {
             int index = node.childIndex(key);
-            path = path * MAX_SLOTS + index;
+            path = (path << SLOT_INDEX_BITS) | index;
             node = node.child(index);
         }
         return new Place<>(this, key, path, node, node.search(key));
@@ -74,7 +76,10 @@ public final class Tree<V> {
         private final Tree<V> tree;
         private final String key;
 
-        /** The child index on each level, as the digits of a number. With 2^31 entries, a tree has ten such levels. */
+        /**
+         * The child indexes from the root to the leaf, with the last one in the lowest bits. They fit, because even a
+         * tree of 2^31 entries has a height of at most ten.
+         */
         private final long path;
 
         private final TreeNode leaf;
@@ -132,7 +137,7 @@ public final class Tree<V> {
         if (level == 0) {
             return leaf;
         }
-        int index = (int) (path >>> (Integer.numberOfTrailingZeros(MAX_SLOTS) * (level - 1))) & (MAX_SLOTS - 1);
+        int index = (int) (path >>> (SLOT_INDEX_BITS * (level - 1))) & (MAX_SLOTS - 1);
         TreeNode child = replaceLeaf(node.child(index), level - 1, path, leaf);
         if (child.size() < MIN_SLOTS) {
             return index == 0

@@ -168,8 +168,8 @@ final class Applier {
             return;
         }
         List<Runnable> tasks = batch;
-        // The callbacks start when half of the batch is applied. They then run in parallel with the other half, but
-        // are too far behind to overtake it.
+        // The callbacks start when half of the batch is applied. They then run in parallel with the other half, and
+        // rarely run out of results, which would cost another wake-up.
         int collectedCount = resultCount >= MANY_RESULTS ? tasks.size() / 2 : 0;
         batch = new ArrayList<>();
         resultCount = 0;
