@@ -72,11 +72,12 @@ class DatagramRouteTest {
         });
     }
 
-    /** The clock stands still, so only the number of entries can make the leader announce its commits. */
+    /** The leader's clock and timer stand still, so only the number of entries can make it announce a commit. */
     @Test
     void followerAppliesALongSeriesBeforeItEnds() {
         forEachSeed(64 << 20, (cluster, leader, follower, other) -> {
             long startMillis = cluster.group.clockMillis();
+            cluster.run(leader).process().block("timer");
             cluster.write(leader, 100);
             assertEquals(startMillis, cluster.group.clockMillis());
             int applied = Math.max(
