@@ -8,7 +8,7 @@
   <name>Carousel Bundle Parent</name>
   <packaging>pom</packaging>
   <properties>
-    <!-- false in modules whose exported packages were released for users in 0.1.0, or in 0.2.0; both also are in 0.3.0 -->
+    <!-- false in modules whose exported packages were released for users in 0.1.0, or in 0.2.0; both also are in later releases -->
     <baseline1.skip>true</baseline1.skip>
     <baseline2.skip>${baseline1.skip}</baseline2.skip>
   </properties>
@@ -80,6 +80,7 @@
               <execution><id>baseline-0.1.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline1.skip}</skip><base><version>0.1.0</version></base></configuration></execution>
               <execution><id>baseline-0.2.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.2.0</version></base></configuration></execution>
               <execution><id>baseline-0.3.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.3.0</version></base></configuration></execution>
+              <execution><id>baseline-0.4.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.4.0</version></base></configuration></execution>
             </executions>
           </plugin>
         </plugins>

@@ -41,6 +41,7 @@
                   </macrodef>
                   <copy-api release="0.2.0"/>
                   <copy-api release="0.3.0"/>
+                  <copy-api release="0.4.0"/>
                 </target>
               </configuration>
             </execution></executions>
