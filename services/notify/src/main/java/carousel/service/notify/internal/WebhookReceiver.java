@@ -2,6 +2,7 @@ package carousel.service.notify.internal;
 
 import carousel.service.notify.internal.DeliveryException.Kind;
 import carousel.text.Json;
+import carousel.text.net.UrlCredentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -14,9 +15,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLHandshakeException;
@@ -44,17 +43,14 @@ final class WebhookReceiver implements NotificationReceiver {
     /** The webhook URL. Any part of it may be a secret, so it never appears in a message. */
     private final URI address;
 
-    private final @Nullable String credentials;
+    private final @Nullable String authorization;
     private final String secret;
     private @Nullable HttpClient client;
 
     /** @param secret the key that signs each request, or empty for no signature */
     WebhookReceiver(URI address, String secret) {
-        String userInfo = address.getRawUserInfo();
-        this.address = userInfo == null
-                ? address
-                : URI.create(address.toString().replaceFirst(Pattern.quote(userInfo + "@"), ""));
-        this.credentials = address.getUserInfo();
+        this.address = UrlCredentials.strip(address);
+        this.authorization = UrlCredentials.authorization(address).orElse(null);
         this.secret = secret;
     }
 
@@ -87,11 +83,8 @@ final class WebhookReceiver implements NotificationReceiver {
         if (!secret.isEmpty()) {
             request.header(SIGNATURE, "sha256=" + signature(body));
         }
-        if (credentials != null) {
-            String pair = credentials.contains(":") ? credentials : credentials + ":";
-            request.header(
-                    "Authorization",
-                    "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
+        if (authorization != null) {
+            request.header("Authorization", authorization);
         }
         return request.build();
     }

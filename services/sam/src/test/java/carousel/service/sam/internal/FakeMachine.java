@@ -193,16 +193,20 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     }
 
     @Override
-    public CompletableFuture<Boolean> check(Application application, long guardId) {
+    public CompletableFuture<String> check(Application application, long guardId) {
         if (!canCheck) {
             return CompletableFuture.failedFuture(new OutOfMemoryError("unable to create native thread"));
         }
         if (probeMillis == 0) {
-            return CompletableFuture.completedFuture(isHealthy);
+            return CompletableFuture.completedFuture(checkResult());
         }
-        CompletableFuture<Boolean> result = new CompletableFuture<>();
-        loop.newTimer(() -> result.complete(isHealthy)).start(TimeUnit.MILLISECONDS.toNanos(probeMillis));
+        CompletableFuture<String> result = new CompletableFuture<>();
+        loop.newTimer(() -> result.complete(checkResult())).start(TimeUnit.MILLISECONDS.toNanos(probeMillis));
         return result;
+    }
+
+    private String checkResult() {
+        return isHealthy ? "" : "HTTP status 503";
     }
 
     @Override

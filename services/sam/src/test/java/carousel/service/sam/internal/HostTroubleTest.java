@@ -117,7 +117,7 @@ class HostTroubleTest {
         machine.canCheck = true;
         machine.isHealthy = false;
         machine.loop.advanceMillis(1500);
-        assertEquals("passed no health check for 1000 ms", status().lastFailure());
+        assertEquals("passed no health check for 1000 ms (last result: HTTP status 503)", status().lastFailure());
         assertEquals(List.of(), problemKinds());
     }
 

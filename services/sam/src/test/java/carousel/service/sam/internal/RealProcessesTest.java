@@ -474,14 +474,16 @@ class RealProcessesTest {
                         .get(),
                 "the working directory does not exist yet");
         Files.createDirectories(directory.resolve("sam/app"));
-        assertTrue(fixture.probes.check(application, 1).get());
+        assertEquals("", fixture.probes.check(application, 1).get());
         Files.delete(check);
         assertEquals(
                 "java.io.IOException: there is no program " + check,
                 assertThrows(ExecutionException.class, fixture.probes.check(application, 1)::get)
                         .getMessage());
         Files.createSymbolicLink(check, Path.of("/bin/false"));
-        assertFalse(fixture.probes.check(application, 1).get());
+        assertEquals(
+                "the command exited with status 1",
+                fixture.probes.check(application, 1).get());
         Files.delete(check);
     }
 }

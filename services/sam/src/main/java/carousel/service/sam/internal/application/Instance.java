@@ -76,6 +76,7 @@ public final class Instance {
     private final LoopTimer nextProbe;
     private final long startedNanos;
     private final ExitWatch exit;
+    private final CheckResults results;
 
     private boolean isMonitored;
     private boolean wasReady;
@@ -105,6 +106,7 @@ public final class Instance {
         this.deadline = loop.newTimer(this::deadlineExpired);
         this.nextProbe = loop.newTimer(this::probe);
         this.startedNanos = loop.nanoTime();
+        this.results = new CheckResults(settings.name());
         guard.guard(process);
         this.exit = new ExitWatch(process, context, this::mainExited);
     }
@@ -197,7 +199,7 @@ public final class Instance {
     }
 
     private Problem unhealthy(String symptom, String advice) {
-        String message = "Application " + settings.name() + " " + symptom + ".";
+        String message = "Application " + settings.name() + " " + symptom + results.suffix(isProbing) + ".";
         return new Problem(Severity.WARNING, "application_unhealthy", settings.name(), message, advice);
     }
 
@@ -355,7 +357,7 @@ public final class Instance {
                 context.probes().check(settings, guard.pid()),
                 LOG,
                 "Handling a health check",
-                (isHealthy, failure) -> context.onLoop(() -> probed(failure == null && isHealthy, failure)));
+                (result, failure) -> context.onLoop(() -> probed(result, failure)));
     }
 
     /** Extends the deadline, because a check that did not run shows nothing about the application. */
@@ -376,7 +378,7 @@ public final class Instance {
         }
     }
 
-    private void probed(boolean isHealthy, @Nullable Throwable failure) {
+    private void probed(@Nullable String result, @Nullable Throwable failure) {
         if (isStopping) {
             return;
         }
@@ -389,7 +391,10 @@ public final class Instance {
             checkProblem = "";
             LOG.info("The health check of {} runs again.", settings.name());
         }
-        if (isHealthy) {
+        if (result != null) {
+            results.add(result);
+        }
+        if ("".equals(result)) {
             owner.statusPublisher().recordActivity();
             if (isMonitored) {
                 beat();
@@ -411,6 +416,9 @@ public final class Instance {
     void quorumChanged(boolean isQuorate) {
         session.sendQuorum(isQuorate);
         if (isStopping) {
+            if (!isQuorate && settings.needsQuorum() && !settings.isSingleton() && !fault.isEmpty()) {
+                stop(warningMillis()); // a failed unit must not keep its longer timeout without quorum
+            }
             return;
         }
         session.quorumChanged(isQuorate);
@@ -419,7 +427,7 @@ public final class Instance {
             if (isProbed()) {
                 owner.statusPublisher().unmonitored(); // Health probes stop, so the watchdog must expect no updates.
             }
-            fail(NO_QUORUM);
+            fail(NO_QUORUM, warningMillis());
         }
     }
 
@@ -436,17 +444,24 @@ public final class Instance {
         } else if (isProbing && context.probes().isWaitingForThread()) {
             checkNotRun("the node cannot start a thread");
         } else {
-            fail(
-                    wasReady
-                            ? "passed no health check for " + settings.intervalMillis() + " ms"
-                            : "did not become ready within " + settings.startTimeoutMillis() + " ms");
+            String symptom = wasReady
+                    ? "passed no health check for " + settings.intervalMillis() + " ms"
+                    : "did not become ready within " + settings.startTimeoutMillis() + " ms";
+            // A unit is often a database, which needs a recovery if it is killed during its shutdown.
+            long unitMillis = settings.unit().isEmpty() ? 0 : settings.stopTimeoutMillis();
+            fail(symptom + results.suffix(isProbing), Math.max(warningMillis(), unitMillis));
         }
     }
 
+    /** Returns the time between the warning signal and SIGKILL, which is one interval in libsam. */
+    private long warningMillis() {
+        return settings.intervalMillis() > 0 ? settings.intervalMillis() : settings.stopTimeoutMillis();
+    }
+
     /** Sends the warning signal, and kills the process if it does not exit in time. */
-    private void fail(String reason) {
+    private void fail(String reason, long timeoutMillis) {
         fault = reason;
-        stop(settings.intervalMillis() > 0 ? settings.intervalMillis() : settings.stopTimeoutMillis());
+        stop(timeoutMillis);
     }
 
     /** Sends the warning signal, and SIGKILL after the timeout. A repeated call can only shorten the timeout. */

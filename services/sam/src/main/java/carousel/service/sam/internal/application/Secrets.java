@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.application;
 
 import carousel.api.sam.Application;
+import carousel.api.sam.Health;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -22,7 +23,11 @@ final class Secrets {
     /** Masks the application's environment values and passwords in a line of its output. */
     static String mask(String line, Application application) {
         String command = String.join(" ", application.command());
-        Stream<String> passwords = Stream.concat(application.environment().values().stream(), Stream.of(command))
+        String healthUrl = application.health() instanceof Health.Address address
+                ? address.uri().toString()
+                : "";
+        Stream<String> passwords = Stream.concat(
+                        application.environment().values().stream(), Stream.of(command, healthUrl))
                 .flatMap(text -> Stream.concat(
                         URL_PASSWORD.matcher(text).results(),
                         SECRET_OPTION.matcher(text).results()))

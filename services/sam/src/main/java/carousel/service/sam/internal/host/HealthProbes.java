@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 /** Runs checks and unit commands, which block, outside the supervisor's event loop. Futures complete on any thread. */
 public interface HealthProbes {
     /**
-     * Runs a health check. The result is true if the application is healthy. The future fails if the node could not run
-     * the check.
+     * Runs a health check. The result says why the check failed and contains no secret, or is empty if the application
+     * is healthy. The future fails if the node could not run the check.
      *
      * @param guardId the pid of the application's {@link Guard}, which also terminates the process that runs the check
      */
-    CompletableFuture<Boolean> check(Application application, long guardId);
+    CompletableFuture<String> check(Application application, long guardId);
 
     /** Returns the result of {@link ProcessHost#problem}, or an empty string if there is no problem. */
     CompletableFuture<String> hostProblem(Application application);

@@ -4,28 +4,19 @@ import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.text.process.Program;
-import carousel.text.process.Shortages;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs command and HTTP health checks, each on a thread that blocks until the result is available. */
 public final class LocalProbes implements HealthProbes, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("SAM");
-    private static final int MIN_SUCCESS_STATUS = 200;
-    private static final int MIN_FAILURE_STATUS = 300;
-
     private final LocalHost host;
     private final ExecutorService threads = ThreadPools.cached("carousel-sam-probe");
 
@@ -37,18 +28,20 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Boolean> check(Application application, long guardId) {
-        return call(() -> isHealthy(application, guardId));
+    public CompletableFuture<String> check(Application application, long guardId) {
+        return call(() -> failure(application, guardId));
     }
 
-    private boolean isHealthy(Application application, long guardId) throws IOException, InterruptedException {
+    private String failure(Application application, long guardId) throws IOException, InterruptedException {
         if (!application.unit().isEmpty() && !host.units().isReady(application, guardId)) {
-            return false;
+            return "the unit " + application.unit() + " is not active yet";
         }
         if (application.health() instanceof Health.Command command) {
-            return succeeds(application, command.commandLine(), guardId);
+            return commandFailure(application, command.commandLine(), guardId);
         }
-        return !(application.health() instanceof Health.Address address) || responds(application, address);
+        return application.health() instanceof Health.Address address
+                ? HttpCheck.run(address.uri(), (int) application.intervalMillis())
+                : "";
     }
 
     @Override
@@ -97,7 +90,7 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
         }
     }
 
-    private boolean succeeds(Application application, List<String> command, long guardId)
+    private String commandFailure(Application application, List<String> command, long guardId)
             throws IOException, InterruptedException {
         Program.Verdict verdict = Program.of(host.checkCommand(application, command, guardId))
                 .discardOutput()
@@ -110,37 +103,7 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
             // setpriv exits with status 1 if the user is unknown at the moment. This lookup then throws.
             host.lookUpAccount(application);
         }
-        return verdict.outcome() == Program.Outcome.PASSED;
-    }
-
-    private static boolean responds(Application application, Health.Address address) throws IOException {
-        try {
-            return respondsWithSuccess(address, (int) application.intervalMillis());
-        } catch (IOException e) {
-            // Do not pass the message on, because it may contain a URL with a password.
-            Optional<String> shortage = Shortages.in(e);
-            if (shortage.isPresent()) {
-                throw new IOException(shortage.get());
-            }
-            LOG.debug(
-                    "The health check of {} failed: {}",
-                    application.name(),
-                    e.getClass().getName());
-            return false;
-        }
-    }
-
-    private static boolean respondsWithSuccess(Health.Address address, int timeoutMillis) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) address.uri().toURL().openConnection();
-        connection.setConnectTimeout(timeoutMillis);
-        connection.setReadTimeout(timeoutMillis);
-        connection.setInstanceFollowRedirects(false);
-        try {
-            int status = connection.getResponseCode();
-            return status >= MIN_SUCCESS_STATUS && status < MIN_FAILURE_STATUS;
-        } finally {
-            connection.disconnect();
-        }
+        return verdict.outcome() == Program.Outcome.PASSED ? "" : "the command " + verdict.reason();
     }
 
     @Override
