@@ -58,6 +58,13 @@ public record BalancerStatus(
      *
      * @param ownerNodeId the node that serves them, or 0 if there is none
      * @param role this node's role, such as owner or standby
+     * @param blockedAddresses the addresses that this node cannot serve, even if it is the owner
      */
-    public record Floating(String name, List<String> addresses, int ownerNodeId, String role) {}
+    public record Floating(
+            String name, List<String> addresses, int ownerNodeId, String role, List<String> blockedAddresses) {
+        /** Creates a set without blocked addresses. */
+        public Floating(String name, List<String> addresses, int ownerNodeId, String role) {
+            this(name, addresses, ownerNodeId, role, List.of());
+        }
+    }
 }

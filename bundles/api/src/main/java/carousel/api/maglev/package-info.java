@@ -4,7 +4,7 @@
  */
 @Export
 @NullMarked
-@Version("1.2.0")
+@Version("1.3.0")
 package carousel.api.maglev;
 
 import org.jspecify.annotations.NullMarked;

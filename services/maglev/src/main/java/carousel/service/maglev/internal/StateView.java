@@ -205,7 +205,11 @@ final class StateView {
                                         .map(AddressText::of)
                                         .toList(),
                                 floating.owner().orElse(0),
-                                text(floating.role())))
+                                text(floating.role()),
+                                floating.addresses().stream()
+                                        .filter(floating.obstacles()::containsKey)
+                                        .map(AddressText::of)
+                                        .toList()))
                         .toList());
     }
 
