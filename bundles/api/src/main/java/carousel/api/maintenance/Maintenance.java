@@ -26,16 +26,20 @@ public interface Maintenance {
 
     /**
      * Changes a mode. The future completes when all ring members have stored the change, and the singletons that it
-     * affects have stopped or started. It returns the status of those singletons by name, and completes on the default
-     * asynchronous executor of {@link CompletableFuture}. It fails with a {@link carousel.api.CorosyncException} whose
-     * message gives the cause and the remedy:
+     * affects have stopped or started. After STANDBY, ENABLE, UNFREEZE and a MOVE to a node, they are also healthy
+     * and have their floating addresses. The future always completes, but the wait includes a singleton's stop and start
+     * timeouts, which can be minutes.
+     *
+     * <p>The future returns the status of those singletons by name, and completes on the default asynchronous executor
+     * of {@link CompletableFuture}. It fails with a {@link carousel.api.CorosyncException} whose message gives the cause
+     * and the remedy:
      *
      * <ul>
      *   <li>NOT_EXIST: the node or the singleton is unknown
      *   <li>INVALID_PARAM: the change conflicts with another mode, or the destination cannot run the singleton
      *   <li>TRY_AGAIN: this node has no quorum
      *   <li>NOT_SUPPORTED: a ring member does not support maintenance modes
-     *   <li>BUSY: the change was made, but it is not stored on all members or has not taken effect yet
+     *   <li>BUSY: the change was made, but it is not stored on all members or a singleton has not followed
      *   <li>LIBRARY: the supervisor has stopped, or cannot read its state directory
      * </ul>
      */

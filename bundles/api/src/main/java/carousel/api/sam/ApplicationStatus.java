@@ -60,7 +60,7 @@ public record ApplicationStatus(
         STOPPING,
         /** The application has failed and will not be restarted automatically, or it cannot be started. */
         FAILED,
-        /** The application is a singleton that this node is ready to run, but does not run now. */
+        /** The application is a singleton that this node is ready to run, but does not run now. Shown as idle. */
         STANDBY
     }
 }

@@ -40,6 +40,9 @@ public interface Sam {
      * Starts a stopped or failed application and resets its count of consecutive failures. Does nothing if the
      * application is running. An application that is stopping starts again after it has exited.
      *
+     * <p>A singleton becomes a candidate on this node, and the warning that the node gave it up is cleared. A frozen
+     * singleton starts one instance if this node was its last owner, and fails with INVALID_PARAM otherwise.
+     *
      * <p>The future does not wait for quorum or for the application to become healthy. Use {@link #applications} to
      * check the outcome.
      */
@@ -56,7 +59,8 @@ public interface Sam {
 
     /**
      * Stops an application if it is running, and then starts it like {@link #start}. The future completes when the old
-     * processes have exited. A singleton stays on this node. Fails with INVALID_PARAM for a singleton in standby.
+     * processes have exited. A singleton stays on this node. Fails with INVALID_PARAM for a singleton that is
+     * idle on this node, unless it is frozen and this node was its last owner.
      */
     default CompletableFuture<Void> restart(String name) {
         return stop(name).thenCompose(stopped -> start(name));

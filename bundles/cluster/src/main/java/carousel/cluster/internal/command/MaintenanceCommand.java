@@ -32,8 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class MaintenanceCommand {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
 
-    /** Longer than the service's own timeouts, which have better messages. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(90);
+
+    /** Longer than any timeout of the service, which depends on the singleton's settings and has a better message. */
+    private static final Duration CHANGE_TIMEOUT = Duration.ofDays(30);
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable Node node;
@@ -47,7 +49,7 @@ public final class MaintenanceCommand {
         if (running == null) {
             throw new CommandFailure("The node is starting or stopping. Try again.");
         }
-        ClusterConfiguration configuration = await(running.configuration());
+        ClusterConfiguration configuration = await(running.configuration(), NODE_TIMEOUT);
         return run(line, configuration.totem().nodeId(), NodeNames.of(configuration));
     }
 
@@ -60,7 +62,7 @@ public final class MaintenanceCommand {
         LOG.info(
                 "Running \"cluster {}\"",
                 Printable.of((line.subcommand() + " " + String.join(" ", line.operands())).strip()));
-        Map<String, SingletonStatus> singletons = await(service.change(request));
+        Map<String, SingletonStatus> singletons = await(service.change(request), CHANGE_TIMEOUT);
         return line.isJson() ? json(request, singletons, names) : text(request, singletons, names);
     }
 
@@ -108,15 +110,9 @@ public final class MaintenanceCommand {
                     case UNFREEZE -> singleton + " is no longer frozen.";
                 });
         singletons.forEach((name, status) -> {
-            text.append("\nSingleton ").append(name);
-            if (status.ownerNodeId() != 0) {
-                text.append(" runs on ")
-                        .append(names.describe(status.ownerNodeId()))
-                        .append('.');
-            } else if (request.action() == Action.DISABLE) {
-                text.append(" runs on no reachable node.");
-            } else {
-                text.append(" runs on no reachable node. ").append(status.waitReason());
+            text.append("\nSingleton " + name + " " + status.describe(names.describe(status.ownerNodeId())) + ".");
+            if (status.ownerNodeId() == 0 && request.action() != Action.DISABLE) {
+                text.append(' ').append(status.waitReason());
             }
         });
         return text.toString();
@@ -141,15 +137,16 @@ public final class MaintenanceCommand {
                 .with("name", name)
                 .with("owner", Integer.toUnsignedLong(status.ownerNodeId()))
                 .with("owner_name", names.byId().getOrDefault(status.ownerNodeId(), ""))
-                .with("wait_reason", status.waitReason());
+                .with("wait_reason", status.waitReason())
+                .with("phase", status.phase().label());
     }
 
-    private static <T> T await(CompletableFuture<T> result) throws CommandFailure {
+    private static <T> T await(CompletableFuture<T> result, Duration timeout) throws CommandFailure {
         return Futures.await(
                 result,
-                TIMEOUT,
+                timeout,
                 cause -> new CommandFailure(Printable.of(String.valueOf(cause.getMessage()))),
-                () -> new CommandFailure("The node did not respond within " + TIMEOUT.toSeconds()
+                () -> new CommandFailure("The node did not respond within " + timeout.toSeconds()
                         + " s. The change may still take effect. Check \"carousel cluster status\"."),
                 interrupt -> new CommandFailure("The command was interrupted. The change may still take effect."));
     }

@@ -38,6 +38,11 @@ final class FrozenSettings {
         }
     }
 
+    /** Returns whether a singleton restarts with new settings when it is unfrozen. */
+    boolean isDeferred(String name) {
+        return deferred.contains(name);
+    }
+
     private Application effective(Application wanted) {
         Application present = supervisor
                 .named(wanted.name())

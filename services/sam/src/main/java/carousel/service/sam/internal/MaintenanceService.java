@@ -1,6 +1,7 @@
 package carousel.service.sam.internal;
 
 import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
 import carousel.api.loop.LoopTimer;
 import carousel.api.maintenance.Maintenance;
@@ -21,6 +22,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,8 @@ final class MaintenanceService implements Maintenance {
 
     /** A node cannot receive the changes of a group that it has not joined, so it polls its local member list. */
     private static final long GROUP_POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long START_TIMEOUT_SECONDS = 30;
 
     private final SupervisorLoop loop;
     private final Supplier<@Nullable Cpg> cpg;
@@ -140,7 +144,17 @@ final class MaintenanceService implements Maintenance {
 
     @Override
     public CompletableFuture<SortedMap<String, SingletonStatus>> change(MaintenanceRequest request) {
-        return loop.call(() -> supervision.get().singletons().change(request));
+        // Only this step needs a timeout: the supervisor may be waiting for a disk, but the placement never does.
+        return loop.call(() -> supervision.get().singletons().placement())
+                .orTimeout(START_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException
+                                ? new CorosyncException(
+                                        CorosyncStatus.LIBRARY,
+                                        "The supervisor of this node does not respond, so nothing was changed. Check the node's disk, or run the command on another node.")
+                                : failure))
+                .thenCompose(placement -> placement.change(request))
+                .whenCompleteAsync((statuses, failure) -> {});
     }
 
     /** Lists the modes for the log. */

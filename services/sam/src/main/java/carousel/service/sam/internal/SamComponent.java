@@ -76,6 +76,7 @@ public final class SamComponent implements Sam, ProblemSource {
     private static final Path RUNTIME_DIRECTORY = Path.of("/run/carousel-sam");
 
     private final Bundle framework;
+    private final BundleContext bundleContext;
 
     private final Path directory;
     private final SupervisorLoop loop;
@@ -101,6 +102,7 @@ public final class SamComponent implements Sam, ProblemSource {
 
     @Activate
     public SamComponent(BundleContext bundle) throws IOException {
+        bundleContext = bundle;
         framework = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID);
         String state = Objects.requireNonNull(
                 bundle.getProperty("carousel.state"),
@@ -165,7 +167,8 @@ public final class SamComponent implements Sam, ProblemSource {
                 this::currentQuorum,
                 lease,
                 () -> cpg,
-                () -> HandoverStore.highestToken(framework.getBundleContext()));
+                () -> HandoverStore.highestToken(framework.getBundleContext()),
+                () -> SingletonAddresses.query(bundleContext));
     }
 
     private QuorumState currentQuorum() {
@@ -397,7 +400,7 @@ public final class SamComponent implements Sam, ProblemSource {
     @Override
     public CompletableFuture<List<Problem>> problems() {
         return loop.call(() -> CompletableFuture.completedFuture(
-                supervision == null ? List.<Problem>of() : supervisor().problems()));
+                supervision == null ? List.<Problem>of() : supervision().problems()));
     }
 
     // ---- methods of the Sam interface
@@ -429,7 +432,7 @@ public final class SamComponent implements Sam, ProblemSource {
 
     @Override
     public CompletableFuture<Void> start(String name) {
-        return runOnLoop(() -> supervisor().start(name));
+        return loop.call(() -> supervision().singletons().start(name, false));
     }
 
     @Override
@@ -444,7 +447,7 @@ public final class SamComponent implements Sam, ProblemSource {
 
     @Override
     public CompletableFuture<Void> restart(String name) {
-        return loop.call(() -> supervisor().restart(name));
+        return loop.call(() -> supervision().singletons().start(name, true));
     }
 
     @Override

@@ -2,12 +2,13 @@ package carousel.service.sam.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.io.SupervisorLoop;
@@ -20,6 +21,7 @@ import carousel.service.sam.internal.singleton.MaintenanceReplica;
 import carousel.service.sam.internal.singleton.Permit;
 import carousel.service.sam.internal.singleton.PlacementService;
 import carousel.service.sam.internal.singleton.PlacementSettings;
+import carousel.service.sam.internal.singleton.Progress;
 import carousel.service.sam.internal.singleton.TokenFile;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,12 +30,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,10 +62,16 @@ final class Singletons {
     private final TokenFile tokenFile;
     private final MaintenanceFile maintenanceFile;
     private final FrozenSettings frozenSettings;
+    private final SingletonRecords records;
+    private final SingletonAddresses addresses;
     private final LoopTimer vacancyLog;
     private final List<CompletableFuture<PlacementService>> awaitingStart = new ArrayList<>();
     private final Set<Long> grantedTokens = new HashSet<>();
     private final Map<String, SingletonStatus> logged = new HashMap<>();
+
+    /** The token of each singleton whose last known instance ran on this node. */
+    private final Map<String, Long> ownedTokens = new HashMap<>();
+
     private Map<String, SingletonStatus> statuses = Map.of();
     private @Nullable PlacementSettings settings;
     private MaintenanceState maintenance = MaintenanceState.NONE;
@@ -81,6 +90,8 @@ final class Singletons {
         this.tokenFile = tokenFile;
         maintenanceFile = new MaintenanceFile(tokenFile.directory());
         frozenSettings = new FrozenSettings(supervisor);
+        records = new SingletonRecords(tokenFile.directory());
+        addresses = new SingletonAddresses(loop, services.balancer(), this::applicationsChanged);
         vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
     }
 
@@ -101,6 +112,67 @@ final class Singletons {
     /** Passes the applications of corosync.conf to the supervisor, without the changes of frozen singletons. */
     void configureApplications(SamConfiguration configuration) {
         frozenSettings.configure(configuration);
+        records.retain(name ->
+                supervisor.status().stream().anyMatch(status -> status.name().equals(name)));
+        applicationsChanged();
+    }
+
+    /** Reads from the keys of corosync.conf which floating addresses follow which application. */
+    void configureAddresses(Map<String, String> keys) {
+        addresses.configure(keys);
+    }
+
+    /** Returns a warning for each singleton that this node has given up. */
+    List<Problem> problems() {
+        return singletons()
+                .flatMap(each -> records.problem(each.settings().name()).stream())
+                .toList();
+    }
+
+    private Stream<SupervisedApplication> singletons() {
+        return supervisor.applications().stream().filter(each -> each.settings().isSingleton());
+    }
+
+    /** Starts or restarts any application at an administrator's request. */
+    CompletableFuture<Void> start(String name, boolean isRestart) {
+        Running present = running;
+        if (present == null || !maintenance.frozen().contains(name) || !isSingleton(name)) {
+            return start(name, isRestart, false);
+        }
+        return present.service()
+                .reasonNotToStartFrozen(name)
+                .thenComposeAsync(
+                        reason -> {
+                            if (!reason.isEmpty()) {
+                                throw new CorosyncException(
+                                        CorosyncStatus.INVALID_PARAM,
+                                        "The singleton " + name + " is frozen, and cannot start on this node. "
+                                                + reason);
+                            }
+                            return start(name, isRestart, maintenance.frozen().contains(name));
+                        },
+                        loop);
+    }
+
+    private CompletableFuture<Void> start(String name, boolean isRestart, boolean isFrozen) {
+        CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
+        if (isFrozen) {
+            stopped = supervisor.startFrozen(name, isRestart);
+        } else if (isRestart) {
+            stopped = supervisor.restart(name);
+        } else {
+            supervisor.start(name);
+        }
+        records.clearGaveUp(name);
+        return stopped;
+    }
+
+    private boolean isSingleton(String name) {
+        return supervisor
+                        .named(name)
+                        .filter(each -> each.settings().isSingleton())
+                        .isPresent()
+                || supervisor.deferredSingletons().containsKey(name);
     }
 
     /** Takes part in the placement even without a singleton, in order to keep a copy of the maintenance modes. */
@@ -113,11 +185,12 @@ final class Singletons {
         maintenanceListener = listener;
     }
 
-    CompletableFuture<SortedMap<String, SingletonStatus>> change(MaintenanceRequest request) {
+    /** Joins the placement, and returns it when it has started. */
+    CompletableFuture<PlacementService> placement() {
         CompletableFuture<PlacementService> started = new CompletableFuture<>();
         awaitingStart.add(started);
         join();
-        return started.thenCompose(service -> service.change(request));
+        return started;
     }
 
     /** Notifies the placement after the current task, so that it does not take the middle of a restart for a stop. */
@@ -136,6 +209,10 @@ final class Singletons {
                 && (isRequested || isJoinRequested || supervisor.hasSingletons())) {
             start(settings);
         }
+        addresses.setRunning(singletons()
+                .filter(each -> each.fencingToken() != 0)
+                .map(each -> each.settings().name())
+                .collect(Collectors.toSet()));
         Running present = running;
         if (present != null) {
             Set<Long> returned = new HashSet<>(grantedTokens);
@@ -150,14 +227,50 @@ final class Singletons {
             awaitingStart.forEach(started -> started.completeExceptionally(failure));
             awaitingStart.clear();
         }
+        singletons().forEach(this::updateRecords); // last, so that the disk does not delay a successor
+    }
+
+    private void updateRecords(SupervisedApplication singleton) {
+        String name = singleton.settings().name();
+        Progress progress = singleton.progress("");
+        if (singleton.hasGivenUp()) {
+            records.gaveUp(name, progress.lastFailure());
+        } else if (progress.phase() == Phase.RUNNING) {
+            records.clearGaveUp(name);
+        }
+        if (singleton.fencingToken() != 0) {
+            ownedTokens.put(name, singleton.fencingToken());
+        }
+        Long owned = ownedTokens.get(name);
+        if (owned != null && maintenance.frozen().contains(name)) {
+            records.setOwnedToken(name, owned);
+        }
+    }
+
+    /** Returns what a healthy instance lacks before a command may report success, or an empty string. */
+    private String pending(String name) {
+        return frozenSettings.isDeferred(name)
+                ? "It has yet to restart with its new settings."
+                : addresses.pending(name);
     }
 
     private Map<String, LocalState> localStates() {
         Map<String, LocalState> states = new HashMap<>();
+        supervisor
+                .deferredSingletons()
+                .forEach((name, reason) -> states.put(
+                        name, new LocalState(Availability.UNAVAILABLE, false, Progress.unavailable(reason), 0)));
         for (SupervisedApplication application : supervisor.applications()) {
+            String name = application.settings().name();
             LocalState state = application.localState();
             if (application.settings().isSingleton() || state.availability() == Availability.UNCOORDINATED) {
-                states.put(application.settings().name(), state);
+                states.put(
+                        name,
+                        new LocalState(
+                                state.availability(),
+                                state.isCrashLooping(),
+                                application.progress(pending(name)),
+                                records.ownedToken(name)));
             }
         }
         return states;
@@ -253,7 +366,7 @@ final class Singletons {
     }
 
     private void log(String name, SingletonStatus status) {
-        if (status.equals(logged.put(name, status)) || isLeaving) {
+        if (!isSingleton(name) || status.equals(logged.put(name, status)) || isLeaving) {
             return;
         }
         if (status.ownerNodeId() == 0 && maintenance.disabled().contains(name)) {
@@ -262,9 +375,9 @@ final class Singletons {
             LOG.warn("Singleton {} runs on no reachable node. {}", name, status.waitReason());
         } else {
             LOG.info(
-                    "{} runs singleton {} with fencing token {}.",
-                    names().describe(status.ownerNodeId()),
+                    "Singleton {} {} with fencing token {}.",
                     name,
+                    status.describe(names().describe(status.ownerNodeId())),
                     status.fencingToken());
         }
     }
@@ -294,11 +407,20 @@ final class Singletons {
             maintenanceListener.accept(now); // not through the supervisor, which may be waiting for a disk
             loop.tryExecute(() -> {
                 if (!now.equals(maintenance)) {
+                    maintenance.frozen().stream()
+                            .filter(name -> !now.frozen().contains(name))
+                            .forEach(this::unfrozen);
                     maintenance = now;
                     LOG.info("Maintenance: {}.", MaintenanceService.describe(now, names()));
                     frozenSettings.setFrozen(now.frozen());
+                    applicationsChanged();
                 }
             });
+        }
+
+        private void unfrozen(String name) {
+            records.setOwnedToken(name, 0);
+            supervisor.named(name).ifPresent(application -> application.requestFrozenStart(false));
         }
 
         @Override
@@ -310,6 +432,12 @@ final class Singletons {
                 now.forEach((name, status) -> {
                     if (status.ownerNodeId() != 0) {
                         log(name, status);
+                    }
+                    if (status.fencingToken() > ownedTokens.getOrDefault(name, records.ownedToken(name))
+                            && settings != null
+                            && status.ownerNodeId() != settings.nodeId()) {
+                        ownedTokens.remove(name);
+                        records.setOwnedToken(name, 0);
                     }
                 });
                 vacancyLog.start(VACANCY_LOG_NANOS);

@@ -1,6 +1,7 @@
 package carousel.service.sam.internal;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.diagnosis.Problem;
 import carousel.api.node.NodeNames;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ConfigurationSection;
@@ -13,6 +14,8 @@ import carousel.service.sam.internal.singleton.PlacementSettings;
 import carousel.service.sam.internal.singleton.TokenFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A supervisor with its directory, socket and health probes. Use only on the supervisor's event loop. */
 final class Supervision {
@@ -59,9 +62,17 @@ final class Supervision {
 
     void configure(ClusterConfiguration configuration) {
         supervisor.nodesChanged(NodeNames.of(configuration));
+        singletons.configureAddresses(configuration.keys());
         singletons.configureApplications(ConfigurationSection.read(configuration, host::javaCommand));
         singletons.configure(
                 PlacementSettings.of(configuration), ConfigurationSection.requestsSingleton(configuration));
+    }
+
+    /** Returns the faults that the states of the applications do not show. */
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>(supervisor.problems());
+        problems.addAll(singletons.problems());
+        return problems;
     }
 
     /** Rejects new connections of applications. */

@@ -311,11 +311,6 @@ final class Supervisor implements ChildAcceptor {
     }
 
     CompletableFuture<Void> restart(String name) {
-        if (named(name).filter(SupervisedApplication::isFrozen).isPresent()) {
-            throw new CorosyncException(
-                    CorosyncStatus.INVALID_PARAM,
-                    "The singleton " + name + " is frozen. Run \"carousel cluster unfreeze " + name + "\" first.");
-        }
         if (startDeferred(name)) {
             return successors.containsKey(name) ? find(name).stop() : CompletableFuture.completedFuture(null);
         }
@@ -331,6 +326,17 @@ final class Supervisor implements ChildAcceptor {
         }
         check(application.settings()); // before the stop, so that a missing program does not cause an outage
         return application.restart();
+    }
+
+    /** Starts one instance of a frozen singleton. The future completes when a restart's old processes have exited. */
+    CompletableFuture<Void> startFrozen(String name, boolean isRestart) {
+        SupervisedApplication application = find(name);
+        check(application.settings());
+        CompletableFuture<Void> stopped = isRestart ? application.stop() : CompletableFuture.completedFuture(null);
+        held.remove(name);
+        application.start();
+        application.requestFrozenStart(true);
+        return stopped;
     }
 
     CompletableFuture<Void> markFailed(String name) {
@@ -353,9 +359,12 @@ final class Supervisor implements ChildAcceptor {
 
     List<ApplicationStatus> status() {
         SortedMap<String, ApplicationStatus> all = new TreeMap<>();
-        rejected.forEach((name, reason) -> all.put(
-                name,
-                new ApplicationStatus(name, held.contains(name) ? State.STOPPED : State.FAILED, 0, 0, 0, 0, reason)));
+        Set<String> singletons = deferredSingletons().keySet();
+        rejected.forEach((name, reason) -> {
+            State state = held.contains(name) ? State.STOPPED : State.FAILED;
+            SingletonStatus singleton = singletons.contains(name) ? placement.getOrDefault(name, UNPLACED) : null;
+            all.put(name, new ApplicationStatus(name, state, 0, 0, 0, 0, reason, "", singleton));
+        });
         applications.forEach((name, application) -> {
             String reason = rejected.get(name);
             ApplicationStatus status = application.status(placement.getOrDefault(name, UNPLACED));
@@ -398,6 +407,17 @@ final class Supervisor implements ChildAcceptor {
 
     Optional<SupervisedApplication> named(String name) {
         return Optional.ofNullable(applications.get(name));
+    }
+
+    /** Returns the singletons for which this host lacks something, such as the program, with the reasons. */
+    Map<String, String> deferredSingletons() {
+        Map<String, String> reasons = new HashMap<>();
+        deferred.forEach((name, waiting) -> {
+            if (waiting.settings().isSingleton() && !applications.containsKey(name)) {
+                reasons.put(name, rejected.getOrDefault(name, ""));
+            }
+        });
+        return reasons;
     }
 
     boolean hasSingletons() {

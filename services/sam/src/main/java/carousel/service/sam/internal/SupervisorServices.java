@@ -2,8 +2,10 @@ package carousel.service.sam.internal;
 
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
+import carousel.api.maglev.BalancerStatus;
 import carousel.api.quorum.QuorumState;
 import carousel.service.sam.internal.singleton.NodeLease;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param quorum the current quorum, which each call checks against the lease
  * @param lease the current lease
  * @param highestToken the highest fencing token that this or a previous supervisor of this process has seen
+ * @param balancer queries the load balancer
  */
 record SupervisorServices(
         Supplier<@Nullable Icmap> map,
         Supplier<QuorumState> quorum,
         NodeLease lease,
         Supplier<@Nullable Cpg> cpg,
-        Supplier<AtomicLong> highestToken) {}
+        Supplier<AtomicLong> highestToken,
+        Supplier<CompletableFuture<BalancerStatus>> balancer) {}

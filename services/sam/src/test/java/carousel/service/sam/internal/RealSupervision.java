@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.InternalGroup;
+import carousel.api.diagnosis.Problem;
+import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.Application;
@@ -44,6 +46,7 @@ final class RealSupervision {
     private final NodeLease lease = new NodeLease(System::nanoTime);
     private volatile boolean isQuorate = true;
     private volatile long ringSequence = 4;
+    volatile BalancerStatus balancer = BalancerStatus.NONE;
     private SupervisorLoop loop;
     private Supervision supervision;
 
@@ -60,7 +63,8 @@ final class RealSupervision {
                 () -> new QuorumState(true, isQuorate, new RingId(1, ringSequence), List.of(1)),
                 lease,
                 () -> cpg,
-                () -> highestToken);
+                () -> highestToken,
+                () -> CompletableFuture.completedFuture(balancer));
         Supervision opened = new Supervision(directory.resolve("sam"), directory.resolve("run"), on, services);
         on.execute(() -> {
             opened.supervisor().resume(handovers);
@@ -106,7 +110,26 @@ final class RealSupervision {
     }
 
     void restart() {
-        loop.call(() -> supervision.supervisor().restart("app")).join();
+        loop.call(() -> supervision.singletons().start("app", true)).join();
+    }
+
+    void start() {
+        loop.call(() -> supervision.singletons().start("app", false)).join();
+    }
+
+    void stop() {
+        loop.call(() -> supervision.supervisor().stop("app")).join();
+    }
+
+    List<Problem> problems() {
+        return CompletableFuture.supplyAsync(() -> supervision.problems(), loop).join();
+    }
+
+    /** Makes the floating section www follow the application. */
+    void configureAddress() {
+        submit(supervisor ->
+                        supervision.singletons().configureAddresses(Map.of("maglev.floating.www.application", "app")))
+                .join();
     }
 
     /** Applies the lines of a section, as a reload does. */
@@ -122,8 +145,12 @@ final class RealSupervision {
 
     /** Changes a maintenance mode of the application. */
     void request(MaintenanceRequest.Action action) {
-        loop.call(() -> supervision.singletons().change(new MaintenanceRequest(action, "app", 1, false)))
-                .join();
+        begin(action).join();
+    }
+
+    CompletableFuture<?> begin(MaintenanceRequest.Action action) {
+        return loop.call(() -> supervision.singletons().placement())
+                .thenCompose(placement -> placement.change(new MaintenanceRequest(action, "app", 1, false)));
     }
 
     ApplicationStatus status() {

@@ -265,6 +265,15 @@ public final class Instance {
         return isMonitored;
     }
 
+    boolean wasReady() {
+        return wasReady;
+    }
+
+    /** Returns whether the instance would have been stopped for its health checks if it were not frozen. */
+    boolean failsWhileFrozen() {
+        return failsWhileFrozen;
+    }
+
     boolean isStopping() {
         return isStopping;
     }

@@ -11,10 +11,12 @@ import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.host.Guard;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.LocalState;
 import carousel.service.sam.internal.singleton.Permit;
+import carousel.service.sam.internal.singleton.Progress;
 import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,6 +44,7 @@ public final class SupervisedApplication implements Instance.Owner {
     private final SpareProcess spare;
     private final UnitWatch unitWatch;
     private final RestartBackoff failures;
+    private final Probation probation;
     private final LoopTimer restartTimer;
     private final List<CompletableFuture<Void>> pendingStops = new ArrayList<>();
 
@@ -62,6 +65,14 @@ public final class SupervisedApplication implements Instance.Owner {
 
     private boolean isCrashLooping;
 
+    /** Whether the latest failure made this node give up, and no start has followed. */
+    private boolean hasGivenUp;
+
+    /** Whether an administrator has requested one instance of a frozen singleton. */
+    private boolean isFrozenStartRequested;
+
+    private Progress polledProgress = Progress.NONE;
+
     /** Whether the latest attempt could not create a process, and no stop has been requested since. */
     private boolean hasStartFailed;
 
@@ -73,6 +84,7 @@ public final class SupervisedApplication implements Instance.Owner {
         this.unitWatch = new UnitWatch(settings, context);
         this.spare = new SpareProcess(settings, context.host());
         this.failures = new RestartBackoff(settings.restarts(), snapshot.failures());
+        this.probation = new Probation(settings, context);
         this.restartTimer = context.loop().newTimer(this::relaunch);
         this.data = snapshot.data();
         this.lastNumber = snapshot.number();
@@ -88,7 +100,8 @@ public final class SupervisedApplication implements Instance.Owner {
     public ApplicationStatus status(SingletonStatus placement) {
         // After a pause, the guard has stopped the instance before this event loop handles the exit.
         boolean hasLostLease = permit != null && permit.lease().hasEnded();
-        boolean isEnding = hasLostLease || (instance != null && instance.hasMainExited());
+        boolean isEnding = hasLostLease
+                || (instance != null && (settings.isSingleton() ? instance.isStopping() : instance.hasMainExited()));
         State state = isEnding ? State.STOPPING : statusPublisher.state();
         return new ApplicationStatus(
                 settings.name(),
@@ -120,6 +133,11 @@ public final class SupervisedApplication implements Instance.Owner {
         if (instance != null) {
             instance.poll();
         }
+        Progress now = settings.isSingleton() ? progress("") : Progress.NONE;
+        if (!now.equals(polledProgress)) { // an instance can fail or get stuck without a change of the state
+            polledProgress = now;
+            context.stateChanged().run();
+        }
     }
 
     /** Tries again without a delay if the latest start has failed, for example because the program was missing. */
@@ -136,6 +154,7 @@ public final class SupervisedApplication implements Instance.Owner {
         } else if (instance == null) {
             restartTimer.cancel();
             failures.clear();
+            hasGivenUp = false;
             launch();
         }
     }
@@ -168,6 +187,7 @@ public final class SupervisedApplication implements Instance.Owner {
         restartTimer.cancel();
         restartRequested = false;
         hasStartFailed = false;
+        isFrozenStartRequested = false;
         Instance present = instance;
         if (present == null) {
             becomeIdle(next);
@@ -219,6 +239,41 @@ public final class SupervisedApplication implements Instance.Owner {
         return statusPublisher.state() == State.STANDBY;
     }
 
+    /** Returns whether the latest failure has ended the restarts on this node, or was one of too many in a row. */
+    public boolean hasGivenUp() {
+        return hasGivenUp;
+    }
+
+    /** Requests one instance although the singleton is frozen, unless one is running, or withdraws that request. */
+    public void requestFrozenStart(boolean isRequested) {
+        isFrozenStartRequested = isRequested && (instance == null || instance.isStopping());
+        context.stateChanged().run();
+    }
+
+    /** Returns the state of a singleton's instance. {@code pending} describes what it lacks apart from its health. */
+    public Progress progress(String pending) {
+        String blocker = problems().stream()
+                .filter(problem -> instance != null && problem.severity() == Problem.Severity.CRITICAL)
+                .map(problem -> problem.message() + " " + problem.advice())
+                .findFirst()
+                .orElse("");
+        long restartMillis = settings.stopTimeoutMillis() + settings.startTimeoutMillis() + probation.requiredMillis();
+        return new Progress(phase(), restartMillis, lastFailure, blocker, pending, isFrozenStartRequested);
+    }
+
+    private Phase phase() {
+        if (instance == null) {
+            return Phase.DOWN;
+        }
+        if (instance.isStopping()) {
+            return Phase.STOPPING;
+        }
+        if (statusPublisher.state() != State.RUNNING || probation.isRunning()) {
+            return Phase.STARTING;
+        }
+        return instance.failsWhileFrozen() ? Phase.UNHEALTHY : Phase.RUNNING;
+    }
+
     public LocalState localState() {
         if (instance != null) {
             return new LocalState(permit == null ? Availability.UNCOORDINATED : Availability.BUSY, false);
@@ -236,11 +291,13 @@ public final class SupervisedApplication implements Instance.Owner {
         return new LocalState(availability, isCrashLooping);
     }
 
-    /** Starts an instance of a singleton, unless the application has left the standby state meanwhile. */
+    /** Starts an instance of a singleton, unless the application is no longer idle. */
     public void granted(Permit next) {
         if (isStandby() && !next.isExpired()) {
             permit = next;
             isCrashLooping = false;
+            hasGivenUp = false;
+            isFrozenStartRequested = false;
             launch();
         }
     }
@@ -402,6 +459,7 @@ public final class SupervisedApplication implements Instance.Owner {
         }
         instance = null;
         ended.detach();
+        probation.cancel();
         if (stateAfter == null && permit != null && guards.hasLostLease(permit)) {
             LOG.warn("Singleton {} was stopped, because this node's lease ended.", settings.name());
             stateAfter = State.STANDBY;
@@ -426,7 +484,9 @@ public final class SupervisedApplication implements Instance.Owner {
             if (settings.recovery() == Recovery.QUIT && ended.hasStoppedCleanlyWhenWarned()) {
                 statusPublisher.unregister();
             }
-            failed(ended.failure(), ended.ranMillis(), ended.hasFinalStatus(), 0);
+            // A long start that fails is no stable run, or a singleton that hangs in its start would never move.
+            long ranMillis = settings.isSingleton() && !ended.wasReady() ? 0 : ended.ranMillis();
+            failed(ended.failure(), ranMillis, ended.hasFinalStatus(), 0);
         }
         List<CompletableFuture<Void>> awaiting = List.copyOf(pendingStops);
         pendingStops.clear();
@@ -441,7 +501,12 @@ public final class SupervisedApplication implements Instance.Owner {
         lastFailure = reason;
         failures.add(ranMillis);
         isCrashLooping = failures.count() >= CRASH_LOOP_FAILURES;
-        if (settings.recovery() == Recovery.QUIT || isFinal || failures.isOverLimit()) {
+        boolean isLast = settings.recovery() == Recovery.QUIT || isFinal || failures.isOverLimit();
+        hasGivenUp = isCrashLooping || isLast;
+        if (failures.count() > 1) {
+            probation.failedAgain(ranMillis);
+        }
+        if (isLast) {
             becomeIdle(State.FAILED);
             return;
         }
@@ -477,6 +542,9 @@ public final class SupervisedApplication implements Instance.Owner {
     @Override
     public void instanceReady() {
         statusPublisher.setState(State.RUNNING);
+        if (settings.isSingleton()) {
+            probation.begin();
+        }
         if (settings.hasSpare() && stateAfter == null) {
             spare.prepare(lastNumber + 1, guards.pid());
         }

@@ -8,6 +8,6 @@ public enum Availability {
     BUSY,
     /** The application is stopped or has failed on the node. */
     UNAVAILABLE,
-    /** The node runs the application without {@code singleton}, so no node may start it as a singleton. */
+    /** The node runs the application without {@code singleton}, or has one of its mounts active. No node may start it. */
     UNCOORDINATED
 }

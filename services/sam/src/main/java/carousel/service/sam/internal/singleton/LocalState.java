@@ -4,7 +4,13 @@ package carousel.service.sam.internal.singleton;
  * What the placement needs to know about an application on this node.
  *
  * @param isCrashLooping whether the last instances failed in a row, so that another node should try
+ * @param ownedToken the token of the last instance that this node ran, if it remembers one across a restart; otherwise 0
  */
-public record LocalState(Availability availability, boolean isCrashLooping) {
+public record LocalState(Availability availability, boolean isCrashLooping, Progress progress, long ownedToken) {
     static final LocalState ABSENT = new LocalState(Availability.UNAVAILABLE, false);
+
+    /** Creates a state without details. */
+    public LocalState(Availability availability, boolean isCrashLooping) {
+        this(availability, isCrashLooping, Progress.NONE, 0);
+    }
 }

@@ -5,12 +5,13 @@ import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.maintenance.MaintenanceRequest;
-import carousel.api.maintenance.MaintenanceRequest.Action;
 import carousel.api.sam.SingletonStatus;
+import carousel.service.sam.internal.singleton.ChangeOutcome.Stage;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
 import carousel.service.sam.internal.singleton.PlacementReport.Modes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -32,8 +33,11 @@ final class MaintenanceChanges {
 
     private static final long FORCED_JOIN_TIMEOUT_MILLIS = 4000;
 
-    /** How long a request waits for the disks and for the singletons. */
+    /** How long a request waits for the disks. The singletons get this time plus their stop and start timeouts. */
     static final long EFFECT_TIMEOUT_MILLIS = 60_000;
+
+    /** How long a healthy singleton may lack its address. */
+    static final long COMPLETION_TIMEOUT_MILLIS = 30_000;
 
     private static final String UNKNOWN_OUTCOME =
             " The change may still take effect. Check \"carousel cluster status\", and repeat the command.";
@@ -81,6 +85,12 @@ final class MaintenanceChanges {
 
         /** The change that was made; null while the request waits for the supervisors. */
         private @Nullable Setting setting;
+
+        private long madeNanos;
+        private long allowedMillis;
+
+        /** The stage of the slowest singleton; null until the change is stored. */
+        private @Nullable Stage stage;
 
         Change(MaintenanceRequest request) {
             this.request = request;
@@ -131,6 +141,8 @@ final class MaintenanceChanges {
             }
             MaintenanceRules.check(request, view);
             affected.addAll(MaintenanceRules.affectedSingletons(request, view));
+            madeNanos = loop.nanoTime();
+            allowedMillis = EFFECT_TIMEOUT_MILLIS + longestRestartMillis(view);
             timeout.start(TimeUnit.MILLISECONDS.toNanos(EFFECT_TIMEOUT_MILLIS));
             setting = placement.setMode(mode, MaintenanceRules.valueOf(request));
         }
@@ -151,44 +163,39 @@ final class MaintenanceChanges {
             if (view.modes().get(mode).value() != made.value()) {
                 throw incomplete("A concurrent command has replaced the change. Check \"carousel cluster status\".");
             }
-            SortedMap<String, SingletonStatus> statuses = new TreeMap<>();
-            for (String name : affected) {
-                SingletonStatus status = placement.reportedStatus(name);
-                if (!isSettled(view, name, status)) {
-                    if (isOverdue) {
-                        throw incomplete("The change is stored, but the singleton " + name + " has not followed within "
-                                + EFFECT_TIMEOUT_MILLIS / 1000 + " s. Watch it with \"carousel cluster status\".");
-                    }
-                    return;
-                }
-                statuses.put(name, status);
-            }
-            checkDestination(view, statuses.get(request.singleton()));
-            end();
-            result.complete(statuses);
+            awaitSingletons(made, isOverdue);
         }
 
-        /** Fails a move that has ended elsewhere, for example because its destination has failed meanwhile. */
-        private void checkDestination(PlacementView view, @Nullable SingletonStatus status) {
-            if (request.action() == Action.MOVE
-                    && request.nodeId() != 0
-                    && status != null
-                    && status.ownerNodeId() != request.nodeId()) {
-                throw incomplete("The singleton " + request.singleton() + " has not started on "
-                        + view.describe(request.nodeId()) + ". "
-                        + (status.ownerNodeId() == 0
-                                ? status.waitReason()
-                                : "It runs on " + view.describe(status.ownerNodeId()) + "."));
+        private void awaitSingletons(Setting made, boolean isOverdue) {
+            ChangeOutcome slowest = affected.stream()
+                    .map(name -> ChangeOutcome.of(request, made.revision(), name, placement))
+                    .min(Comparator.comparing(ChangeOutcome::stage))
+                    .orElse(ChangeOutcome.DONE);
+            long waitedMillis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - madeNanos);
+            if (slowest.stage() == Stage.DONE) {
+                SortedMap<String, SingletonStatus> statuses = new TreeMap<>();
+                affected.forEach(name -> statuses.put(name, placement.reportedStatus(name)));
+                end();
+                result.complete(statuses);
+            } else if (slowest.stage() == Stage.FAILED) {
+                throw incomplete(slowest.explanation() + " The change stays in effect.");
+            } else if (isOverdue) {
+                throw incomplete(slowest.explanation() + " The command has waited " + waitedMillis / 1000
+                        + " s, and the change stays in effect. Watch it with \"carousel cluster status\".");
+            } else if (slowest.stage() != stage) {
+                stage = slowest.stage();
+                long leftMillis = Math.max(0, allowedMillis - waitedMillis);
+                timeout.start(TimeUnit.MILLISECONDS.toNanos(
+                        stage == Stage.INCOMPLETE ? Math.min(leftMillis, COMPLETION_TIMEOUT_MILLIS) : leftMillis));
             }
         }
 
-        private boolean isSettled(PlacementView view, String name, SingletonStatus status) {
-            int owner = status.ownerNodeId();
-            return owner == 0
-                    ? !placement.isStartExpected(name)
-                    : !view.supportsModes(owner)
-                            || view.reasonToStop(name, owner, status.fencingToken())
-                                    .isEmpty();
+        private long longestRestartMillis(PlacementView view) {
+            return affected.stream()
+                    .flatMap(name -> view.reports().keySet().stream().map(nodeId -> view.progress(name, nodeId)))
+                    .mapToLong(Progress::restartMillis)
+                    .max()
+                    .orElse(0);
         }
 
         private boolean hasStored(PlacementView view, int nodeId, Setting made) {

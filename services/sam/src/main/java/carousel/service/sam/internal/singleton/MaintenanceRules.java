@@ -4,11 +4,14 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;
+import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.PlacementReport.Entry;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Translates a maintenance request into a change of one mode, and rejects a request that cannot have its effect. */
 final class MaintenanceRules {
@@ -31,17 +34,57 @@ final class MaintenanceRules {
         };
     }
 
-    /** Returns the singletons that may stop or start because of a request. */
+    /**
+     * Returns the singletons that a request waits for. A standby also waits for those that are out of service, because
+     * it may be the repetition of a failed one, and its success is the signal to reboot the node.
+     */
     static List<String> affectedSingletons(MaintenanceRequest request, PlacementView view) {
         return view.singletons().stream()
                 .filter(name -> switch (request.action()) {
-                    case STANDBY -> runsOn(view, name, request.nodeId());
+                    case STANDBY ->
+                        runsOn(view, name, request.nodeId())
+                                || !(view.modes().forbidsStart(name) || isInService(view, name));
                     case UNSTANDBY ->
                         !view.modes().forbidsStart(name)
                                 && view.entries(name).values().stream().noneMatch(Entry::isStarted);
                     default -> name.equals(request.singleton());
                 })
                 .toList();
+    }
+
+    private static boolean isInService(PlacementView view, String name) {
+        return view.entries(name).keySet().stream()
+                .anyMatch(nodeId -> runsOn(view, name, nodeId)
+                        && view.phase(name, nodeId) == Phase.RUNNING
+                        && view.progress(name, nodeId).pending().isEmpty());
+    }
+
+    /** Returns why the modes do not let this node start a frozen singleton, or an empty string. */
+    static String reasonNotToStartFrozen(String name, Slot slot, PlacementView view) {
+        int localId = view.settings().nodeId();
+        if (view.modes().isOn(Kind.DISABLED, name)) {
+            return view.reasonNotToStart(name);
+        }
+        if (!slot.isLastOwner()) {
+            String owner = view.entries(name).entrySet().stream()
+                    .filter(node -> node.getKey() != localId && node.getValue().isIncumbent())
+                    .map(node -> "which is " + view.describe(node.getKey()))
+                    .findFirst()
+                    .orElse("which is not this node");
+            return "Only its last owner can start it, " + owner + ". \"carousel cluster unfreeze " + name
+                    + "\" lets any node start it.";
+        }
+        if (view.modes().isStandby(localId)) {
+            return "This node is in standby. Run \"carousel cluster unstandby\" first.";
+        }
+        Set<Integer> old = new TreeSet<>(view.reports().keySet());
+        old.removeIf(
+                nodeId -> Objects.requireNonNull(view.reports().get(nodeId)).progress() != null);
+        return old.isEmpty()
+                ? ""
+                : "These nodes run an older release, which lets no node start it: "
+                        + view.settings().names().list(old) + ". Upgrade them, or run \"carousel cluster unfreeze "
+                        + name + "\".";
     }
 
     private static boolean runsOn(PlacementView view, String name, int nodeId) {
@@ -120,7 +163,8 @@ final class MaintenanceRules {
         } else if (!view.reports().containsKey(nodeId)) {
             throw conflict(refusal + "that node is not reachable. Start it first.");
         } else if (entry == null || (entry.availability() != Availability.READY && !entry.isStarted())) {
-            throw conflict(refusal + "it is missing, stopped or failing there. See \"carousel sam\" on that node.");
+            throw conflict(refusal + "it is missing, stopped or failing there. See \"carousel sam\" on that node."
+                    + view.lastFailures(name, Set.of(nodeId)));
         }
     }
 

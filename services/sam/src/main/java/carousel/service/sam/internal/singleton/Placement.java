@@ -5,6 +5,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.sam.SingletonStatus.Phase;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The order of messages alone would not be enough, because each side of a new partition may deliver its own claim.
  *
  * <p>The maintenance modes only choose among candidates, prevent starts and request stops. None is an exception to the
- * rules, so a frozen singleton is stopped too when its node loses quorum.
+ * rules, so a frozen singleton is stopped too when its node loses quorum, and its last owner needs a claim to start it.
  */
 final class Placement {
     /** The effects of the placement. An implementation must not call back before it returns. */
@@ -65,6 +66,8 @@ final class Placement {
 
     /** The timeout of a planned stop, which the application's own {@code stop_timeout} shortens. */
     static final long PLANNED_STOP_MILLIS = Integer.MAX_VALUE;
+
+    private static final String UNCOORDINATED = " runs it without \"singleton: yes\", or has one of its mounts active.";
 
     private final Actions actions;
     private final FencingTokens tokens;
@@ -265,17 +268,20 @@ final class Placement {
             maintenance.catchUp(view());
         }
         Map<String, Entry> entries = new TreeMap<>();
+        Map<String, Progress> progress = new TreeMap<>();
         slots.forEach((name, slot) -> {
             learn(name, slot);
             decide(name, slot);
             entries.put(name, entry(slot));
+            progress.put(name, slot.progress());
         });
         PlacementReport report = new PlacementReport(
                 tokens.highest(),
                 isLeaving,
                 entries,
                 acknowledgements(),
-                maintenance.report(takeoverDelay.awaitedNode().isPresent()));
+                maintenance.report(takeoverDelay.awaitedNode().isPresent()),
+                progress);
         if (!members.isEmpty() && !report.equals(sent)) {
             sent = report;
             actions.send(report);
@@ -328,6 +334,7 @@ final class Placement {
             slot.isIncumbent = true;
             slot.mayStartAlone = true;
             slot.newestToken = slot.claimToken;
+            slot.ownedToken = slot.claimToken;
             actions.start(name, slot.claimToken, lease);
         }
     }
@@ -341,11 +348,11 @@ final class Placement {
 
     /** Returns why no node may start the application now, or an empty string. */
     private String obstacle(String name, Slot slot) {
-        String reason = lastingObstacle(name, slot);
+        String reason = lastingObstacle(name, slot, startsFrozen(name, slot));
         return reason.isEmpty() ? passingObstacle() : reason;
     }
 
-    private String lastingObstacle(String name, Slot slot) {
+    private String lastingObstacle(String name, Slot slot, boolean ignoresFreeze) {
         if (!quorum.provided()) {
             return "No quorum provider is configured. Set quorum.provider to corosync_votequorum.";
         }
@@ -355,17 +362,19 @@ final class Placement {
         if (members.isEmpty()) {
             return "This node waits for the bundle carousel.service.cpg.";
         }
-        if (maintenance.modes().forbidsStart(name)) {
+        if (maintenance.modes().forbidsStart(name) && !ignoresFreeze) {
             return view().reasonNotToStart(name);
         }
         if (needsConfirmation(slot)) {
             return "With two_node, the unreachable node may still run it. If that node is down, run \"carousel sam takeover "
                     + name + "\".";
         }
+        if (slot.local.availability() == Availability.UNCOORDINATED) {
+            return view().describe(settings.nodeId()) + UNCOORDINATED;
+        }
         for (Map.Entry<Integer, Entry> other : others(name).entrySet()) {
             if (other.getValue().mayBeRunning()) {
-                return view().describe(other.getKey())
-                        + (other.getValue().isStarted() ? " runs it." : " runs it without \"singleton: yes\".");
+                return view().describe(other.getKey()) + (other.getValue().isStarted() ? " runs it." : UNCOORDINATED);
             }
         }
         return tokens.isExhausted() ? FencingTokens.EXHAUSTED : "";
@@ -397,12 +406,22 @@ final class Placement {
         return lease.times().guarantee() == Guarantee.NONE;
     }
 
+    /** Returns whether this node is to start a frozen singleton at an administrator's request. */
+    private boolean startsFrozen(String name, Slot slot) {
+        return slot.local.progress().isStartRequested()
+                && maintenance.modes().isOn(Kind.FROZEN, name)
+                && MaintenanceRules.reasonNotToStartFrozen(name, slot, view()).isEmpty();
+    }
+
     private boolean isChosen(String name, Slot slot) {
         return slot.local.availability() == Availability.READY
                 && bestCandidate(name, slot).equals(Optional.of(settings.nodeId()));
     }
 
     private Optional<Integer> bestCandidate(String name, Slot slot) {
+        if (startsFrozen(name, slot)) {
+            return view().bestCandidate(name, Map.of(settings.nodeId(), entry(slot)));
+        }
         return view().bestCandidate(name, all(name, slot));
     }
 
@@ -418,9 +437,7 @@ final class Placement {
         if (takeoverDelay.awaitedNode().isEmpty()) {
             // Only the missing acknowledgement keeps a node of release 0.3.0 from starting a disabled singleton.
             reports.forEach((nodeId, report) -> report.entries().forEach((name, entry) -> {
-                if (entry.claimToken() != 0
-                        && !entry.isStarted()
-                        && !maintenance.modes().forbidsStart(name)) {
+                if (entry.claimToken() != 0 && !entry.isStarted() && view().allowsClaim(name, nodeId)) {
                     claims.add(new Claim(nodeId, entry.claimToken()));
                 }
             }));
@@ -474,11 +491,7 @@ final class Placement {
 
     Map<String, SingletonStatus> statuses() {
         Map<String, SingletonStatus> statuses = new TreeMap<>();
-        slots.forEach((name, slot) -> {
-            if (slot.local.availability() != Availability.UNCOORDINATED) {
-                statuses.put(name, status(name, slot, all(name, slot)));
-            }
-        });
+        slots.forEach((name, slot) -> statuses.put(name, status(name, slot, all(name, slot))));
         return statuses;
     }
 
@@ -489,19 +502,31 @@ final class Placement {
 
     /** Returns whether a singleton without an owner is going to start, according to the delivered reports. */
     boolean isStartExpected(String name) {
-        return lastingObstacle(name, slots.getOrDefault(name, new Slot())).isEmpty()
+        return lastingObstacle(name, slots.getOrDefault(name, new Slot()), false)
+                        .isEmpty()
                 && view().bestCandidate(name, view().entries(name)).isPresent();
+    }
+
+    /** Returns why this node cannot start a frozen singleton once its own instance has exited, or an empty string. */
+    String reasonNotToStartFrozen(String name) {
+        checkQuorum();
+        Slot slot = slots.getOrDefault(name, new Slot());
+        String reason = MaintenanceRules.reasonNotToStartFrozen(name, slot, view());
+        return reason.isEmpty() && !slot.isStarted ? lastingObstacle(name, slot, true) : reason;
     }
 
     private SingletonStatus status(String name, Slot slot, Map<Integer, Entry> entries) {
         for (Map.Entry<Integer, Entry> node : entries.entrySet()) {
             if (node.getValue().isStarted()) {
-                return new SingletonStatus(node.getKey(), node.getValue().claimToken(), "");
+                int ownerId = node.getKey();
+                boolean isLocal = ownerId == settings.nodeId() && slot.isStarted;
+                Phase phase = isLocal ? slot.progress().phase() : view().phase(name, ownerId);
+                return new SingletonStatus(ownerId, node.getValue().claimToken(), "", phase);
             }
         }
         String reason = obstacle(name, slot);
         if (reason.isEmpty()) {
-            reason = view().bestCandidate(name, entries)
+            reason = (startsFrozen(name, slot) ? bestCandidate(name, slot) : view().bestCandidate(name, entries))
                     .map(nodeId -> view().describe(nodeId) + " starts it next.")
                     .orElseGet(() -> view().reasonForNoCandidate(entries.keySet()));
         }

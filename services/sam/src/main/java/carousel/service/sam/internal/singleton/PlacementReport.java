@@ -19,14 +19,26 @@ import org.jspecify.annotations.Nullable;
  * @param entries the sender's applications, by name
  * @param acknowledged the pending claims that the sender has seen
  * @param maintenance the sender's maintenance modes; null in a report of release 0.3.0, which also ignores them
+ * @param progress the details of the sender's applications, by name; null in a report of release 0.4.0 or older
  */
 record PlacementReport(
         long highestToken,
         boolean isLeaving,
         Map<String, Entry> entries,
         Set<Claim> acknowledged,
-        @Nullable Modes maintenance) {
+        @Nullable Modes maintenance,
+        @Nullable Map<String, Progress> progress) {
     private static final int VERSION = 1;
+
+    /** Creates a report of release 0.4.0. */
+    PlacementReport(
+            long highestToken,
+            boolean isLeaving,
+            Map<String, Entry> entries,
+            Set<Claim> acknowledged,
+            @Nullable Modes maintenance) {
+        this(highestToken, isLeaving, entries, acknowledged, maintenance, null);
+    }
 
     /** Creates a report of release 0.3.0. */
     PlacementReport(long highestToken, boolean isLeaving, Map<String, Entry> entries, Set<Claim> acknowledged) {
@@ -93,6 +105,10 @@ record PlacementReport(
                     .putBoolean(maintenance.isCurrent())
                     .putBoolean(maintenance.isDelaying());
         }
+        if (maintenance != null && progress != null) {
+            out.putShort(progress.size());
+            progress.forEach((name, each) -> each.write(out.putUtf(name)));
+        }
         return out.toBuffer();
     }
 
@@ -131,7 +147,16 @@ record PlacementReport(
         Modes maintenance = in.hasRemaining()
                 ? new Modes(MaintenanceModes.read(in, highestToken), in.getBoolean(), in.getBoolean(), in.getBoolean())
                 : null;
-        return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance);
+        Map<String, Progress> progress = in.hasRemaining() ? readProgress(in) : null;
+        return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance, progress);
+    }
+
+    private static Map<String, Progress> readProgress(Decoder in) {
+        Map<String, Progress> progress = new HashMap<>();
+        for (int left = in.getUnsignedShort(); left > 0; left--) {
+            progress.put(in.getUtf(), Progress.read(in));
+        }
+        return progress;
     }
 
     private static Availability availability(Decoder in) throws IOException {

@@ -118,6 +118,11 @@ public final class PlacementService {
         return CompletableFuture.supplyAsync(() -> placement.takeOver(name), loop);
     }
 
+    /** Returns why this node cannot start a frozen singleton, or an empty string. */
+    public CompletableFuture<String> reasonNotToStartFrozen(String name) {
+        return CompletableFuture.supplyAsync(() -> placement.reasonNotToStartFrozen(name), loop);
+    }
+
     /** Changes a maintenance mode. {@link carousel.api.maintenance.Maintenance#change} describes the result. */
     public CompletableFuture<SortedMap<String, SingletonStatus>> change(MaintenanceRequest request) {
         return CompletableFuture.completedFuture(request).thenComposeAsync(changes::start, loop);
@@ -153,6 +158,7 @@ public final class PlacementService {
         @Override
         public void start(String name, long token, Lease decided) {
             Permit permit = lease.grant(token, decided);
+            permit.setFrozen(placement.view().modes().isOn(Kind.FROZEN, name));
             permits.put(token, permit);
             newestPermits.put(name, permit);
             if (!quorumPoll.isRunning()) {

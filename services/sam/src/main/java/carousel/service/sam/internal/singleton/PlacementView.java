@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.quorum.QuorumState;
+import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
@@ -37,6 +38,37 @@ record PlacementView(
             }
         });
         return entries;
+    }
+
+    /** Returns what a node has reported about an application. Releases up to 0.4.0 report no progress. */
+    Progress progress(String name, int nodeId) {
+        PlacementReport report = reports.get(nodeId);
+        Map<String, Progress> reported = report == null ? null : report.progress();
+        return reported == null ? Progress.NONE : reported.getOrDefault(name, Progress.NONE);
+    }
+
+    /** Returns the phase of a node's instance. That of an older release counts as running, as it does there. */
+    Phase phase(String name, int ownerId) {
+        Phase reported = progress(name, ownerId).phase();
+        return reported == Phase.DOWN ? Phase.RUNNING : reported;
+    }
+
+    /** Returns whether the modes allow a node's claim. A frozen singleton starts only at an administrator's request. */
+    boolean allowsClaim(String name, int nodeId) {
+        return !modes.isOn(Kind.DISABLED, name)
+                && (!modes.isOn(Kind.FROZEN, name) || progress(name, nodeId).isStartRequested());
+    }
+
+    /** Returns a sentence for each node that has reported a failure of an application. Each begins with a space. */
+    String lastFailures(String name, Set<Integer> nodeIds) {
+        StringBuilder text = new StringBuilder();
+        for (int nodeId : nodeIds) {
+            String failure = progress(name, nodeId).lastFailure().replaceFirst("\\.$", "");
+            if (!failure.isEmpty()) {
+                text.append(" Last failure on " + describe(nodeId) + ": " + failure + ".");
+            }
+        }
+        return text.toString();
     }
 
     /** Returns the applications that are singletons on any member. */
@@ -122,7 +154,8 @@ record PlacementView(
             return "It is disabled. To start it, run \"carousel cluster enable " + name + "\".";
         }
         return modes.isOn(Kind.FROZEN, name)
-                ? "It is frozen. To start it, run \"carousel cluster unfreeze " + name + "\"."
+                ? "It is frozen. To start it, run \"carousel sam start " + name
+                        + "\" on its last owner, or \"carousel cluster unfreeze " + name + "\"."
                 : "";
     }
 

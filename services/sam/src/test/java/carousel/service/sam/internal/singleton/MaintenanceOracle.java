@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.singleton;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
@@ -15,8 +16,8 @@ import java.util.function.Supplier;
 
 /**
  * Checks the promise of a maintenance request from outside the nodes. From its completion until the opposite request is
- * made, a disabled or frozen singleton never starts, a frozen one is never stopped for a mode, and a node in standby
- * starts nothing.
+ * made, a disabled singleton never starts, a frozen one starts only on request and is never stopped for a mode, and a
+ * node in standby starts nothing.
  */
 final class MaintenanceOracle {
     private final Set<Mode> promised = new HashSet<>();
@@ -27,6 +28,7 @@ final class MaintenanceOracle {
     private final Map<Mode, Integer> endedOpposites = new HashMap<>();
 
     private long completedRequests;
+    private long frozenStarts;
 
     /** Whether requests promise anything. They do not if both sides of a partition can be quorate. */
     boolean isEnabled = true;
@@ -55,10 +57,18 @@ final class MaintenanceOracle {
         return completedRequests;
     }
 
-    void starting(String name, int nodeId) {
+    /** Returns how often a frozen singleton has started at an administrator's request. */
+    long frozenStarts() {
+        return frozenStarts;
+    }
+
+    void starting(String name, int nodeId, boolean isRequested) {
         String start = "Node " + nodeId + " starts " + name + ", although ";
         assertFalse(promised.contains(new Mode(Kind.DISABLED, name)), start + "it is disabled");
-        assertFalse(promised.contains(new Mode(Kind.FROZEN, name)), start + "it is frozen");
+        if (promised.contains(new Mode(Kind.FROZEN, name))) {
+            assertTrue(isRequested, start + "it is frozen");
+            frozenStarts++;
+        }
         assertFalse(promised.contains(Mode.standby(nodeId)), start + "the node is in standby");
     }
 

@@ -12,6 +12,7 @@ import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
@@ -68,7 +69,7 @@ class MaintenanceTest {
 
     private <T> T await(CompletableFuture<T> result) {
         for (int millis = 0; !result.isDone(); millis += 10) {
-            assertTrue(millis < 3 * SETTLE_MILLIS, "The request has not completed");
+            assertTrue(millis < 20 * SETTLE_MILLIS, "The request has not completed");
             cluster.advance(10);
         }
         return result.join();
@@ -122,9 +123,11 @@ class MaintenanceTest {
     void standbyOfAllNodesStopsTheSingletonAndGivesTheRemedy() {
         request(1, Action.STANDBY, 2);
         request(1, Action.STANDBY, 3);
-        assertEquals(
-                "All reachable nodes that have it are in standby. Run \"carousel cluster unstandby NODE\" for one of: n1, n2, n3.",
-                web(request(1, Action.STANDBY, 1)).waitReason());
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertFails(
+                    "All reachable nodes that have it are in standby. Run \"carousel cluster unstandby NODE\" for one of: n1, n2, n3.",
+                    begin(1, Action.STANDBY, 1));
+        }
         assertEquals(3, web(request(1, Action.UNSTANDBY, 3)).ownerNodeId());
     }
 
@@ -161,6 +164,139 @@ class MaintenanceTest {
         exit(3, READY);
         request(1, Action.MOVE, 3);
         assertOwners(3);
+    }
+
+    private static Progress progress(Phase phase, long restartMillis, String blocker, String pending) {
+        return new Progress(phase, restartMillis, "", blocker, pending, false);
+    }
+
+    private void assertPhase(Phase expected) {
+        for (int nodeId = 1; nodeId <= 3; nodeId++) {
+            assertEquals(
+                    expected, web(cluster.node(nodeId).placement().statuses()).phase());
+        }
+    }
+
+    /** Ends the instance as the last of a crash loop. */
+    private void giveUp(int nodeId) {
+        exit(nodeId, new LocalState(Availability.READY, true, Progress.unavailable("exited with status 7"), 0));
+    }
+
+    @Test
+    void moveWaitsForTheStopTheStartAndTheAddressWhileAllNodesShowThePhase() {
+        cluster.node(1).report("web", progress(Phase.RUNNING, 300_000, "", ""));
+        cluster.node(1).stops = false;
+        cluster.node(2).started = progress(Phase.STARTING, 0, "", "");
+        cluster.advance(500);
+        var result = begin(3, Action.MOVE, 2);
+        cluster.advance(150_000);
+        assertPhase(Phase.STOPPING);
+        exit(1, READY);
+        cluster.advance(150_000);
+        assertPhase(Phase.STARTING);
+        cluster.node(2).report("web", progress(Phase.RUNNING, 0, "", "No address."));
+        cluster.advance(5000);
+        assertPhase(Phase.RUNNING);
+        assertFalse(result.isDone());
+        cluster.node(2).report("web", progress(Phase.RUNNING, 0, "", ""));
+        assertEquals(2, web(await(result)).ownerNodeId());
+    }
+
+    @Test
+    void requestsFailIfTheStartHangsOrTheAddressStaysAway() {
+        cluster.node(2).started = progress(Phase.STARTING, 20_000, "", "");
+        assertFails("web is starting on n2 (id 2). The command has waited 60 s", begin(3, Action.MOVE, 2));
+        for (Action action : List.of(Action.ENABLE, Action.UNFREEZE, Action.STANDBY)) {
+            assertFails("web is starting on n2 (id 2). The command has waited 80 s", begin(1, action, 3));
+        }
+        cluster.node(2).report("web", progress(Phase.RUNNING, 500_000, "", "No address."));
+        cluster.advance(500);
+        assertFails("No address. The command has waited 30 s", begin(1, Action.MOVE, 2));
+    }
+
+    @Test
+    void moveFailsWithTheReasonWhenTheDestinationGivesUp() {
+        cluster.node(2).started = progress(Phase.STARTING, 0, "", "");
+        var result = begin(3, Action.MOVE, 2);
+        cluster.millisUntilOwner("web", 2);
+        giveUp(2);
+        assertFails("It has not started on n2 (id 2). Last failure on n2 (id 2): exited with status 7.", result);
+        assertOwners(1);
+    }
+
+    @Test
+    void standbyFailsWhenAllOtherNodesHaveGivenUp() {
+        cluster.node(2).started = progress(Phase.STARTING, 0, "", "");
+        cluster.node(3).started = progress(Phase.STARTING, 0, "", "");
+        var result = begin(1, Action.STANDBY, 1);
+        cluster.millisUntilOwner("web", 2);
+        giveUp(2);
+        assertFalse(result.isDone());
+        giveUp(3);
+        assertFails("It has failed there repeatedly.", result);
+    }
+
+    @Test
+    void requestsFailWhenTheOwnerCannotReleaseTheInstance() {
+        cluster.node(1).stops = false;
+        cluster.node(1).report("web", progress(Phase.STOPPING, 500_000, "The mount is busy.", ""));
+        assertFails("is stopping on n1 (id 1). The mount is busy. The change stays", begin(3, Action.MOVE, 2));
+        assertFails("The mount is busy. The change stays", begin(3, Action.DISABLE, 0));
+        assertOwners(1);
+    }
+
+    @Test
+    void onlyTheLastOwnerStartsAFrozenSingletonAndOnlyOnce() {
+        request(1, Action.MOVE, 3);
+        request(1, Action.FREEZE, 0);
+        exit(3, READY);
+        cluster.node(1).requestFrozenStart("web");
+        cluster.advance(SETTLE_MILLIS);
+        assertOwners();
+        assertTrue(cluster.node(1).placement().reasonNotToStartFrozen("web").contains("which is n3"));
+        assertEquals("", cluster.node(3).placement().reasonNotToStartFrozen("web"));
+        cluster.node(3).requestFrozenStart("web");
+        cluster.advance(500);
+        assertOwners(3);
+        exit(3, READY);
+        cluster.advance(SETTLE_MILLIS);
+        assertOwners();
+    }
+
+    @Test
+    void frozenSingletonStartsNeitherWithoutQuorumNorOnAnEarlierOwner() {
+        request(1, Action.FREEZE, 0);
+        settle(2, 1, 1);
+        assertEquals("This node has no quorum.", cluster.node(1).placement().reasonNotToStartFrozen("web"));
+        cluster.node(1).requestFrozenStart("web");
+        request(2, Action.UNFREEZE, 0);
+        request(2, Action.FREEZE, 0);
+        exit(2, READY);
+        settle(1, 1, 1);
+        assertOwners();
+    }
+
+    @Test
+    void ownerOfRelease040CountsAsRunningAndPreventsAFrozenStart() {
+        request(1, Action.FREEZE, 0);
+        cluster.node(3).freeze();
+        Placement placement = cluster.node(1).placement();
+        PlacementReport own = Objects.requireNonNull(placement.view().reports().get(1));
+        placement.delivered(3, new PlacementReport(own.highestToken(), false, Map.of(), Set.of(), own.maintenance()));
+        assertTrue(placement.reasonNotToStartFrozen("web").contains("older release, which lets no node start it: n3"));
+        Placement other = cluster.node(2).placement();
+        other.delivered(1, new PlacementReport(own.highestToken(), false, own.entries(), Set.of(), own.maintenance()));
+        assertEquals(Phase.RUNNING, web(other.statuses()).phase());
+    }
+
+    @Test
+    void appendsTheProgressToTheReportOfRelease040() throws IOException {
+        PlacementReport old = report(MaintenanceModes.NONE);
+        Progress progress = new Progress(Phase.STOPPING, 7, "x\n".repeat(50_000), "busy", "address", true);
+        PlacementReport report =
+                new PlacementReport(9, false, Map.of(), Set.of(), old.maintenance(), Map.of("web", progress));
+        assertEquals(old.encode(), report.encode().limit(old.encode().limit()));
+        assertEquals(report, PlacementReport.decode(report.encode()));
     }
 
     @Test

@@ -34,6 +34,7 @@ class PlacementTest {
     private boolean hasMaintenance;
     private boolean losesModes;
     private long completedRequests;
+    private long frozenStarts;
 
     private void settle(int... sides) {
         cluster.partition(sides);
@@ -85,6 +86,7 @@ class PlacementTest {
         simulate(seeds, each -> each.guarantee = Guarantee.LEASE);
         simulate(seeds, each -> each.guarantee = Guarantee.TIMEOUTS);
         assertTrue(completedRequests > 2L * seeds, completedRequests + " requests have completed");
+        assertTrue(frozenStarts > seeds / 4, frozenStarts + " frozen singletons have started");
     }
 
     @Test
@@ -160,6 +162,7 @@ class PlacementTest {
         cluster.advance(SETTLE_MILLIS);
         if (hasMaintenance) {
             completedRequests += cluster.oracle.completedRequests();
+            frozenStarts += cluster.oracle.frozenStarts();
             endMaintenance(size);
         }
         NAMES.forEach(name -> assertEquals(1, cluster.owners(name).size(), "Instances of " + name + " at the end"));
@@ -172,6 +175,11 @@ class PlacementTest {
         Futures.ignore(cluster.node(1 + random.nextInt(size))
                 .request(new MaintenanceRequest(action, name, 1 + random.nextInt(size), false)));
         cluster.advance(random.nextInt(random.nextBoolean() ? 100 : 3000));
+        if (random.nextInt(3) == 0) { // administrators try to start it everywhere, and the next fault hits the claim
+            cluster.owners(name).forEach(id -> cluster.node(id).exit(name, READY));
+            IntStream.rangeClosed(1, size).forEach(id -> cluster.node(id).requestFrozenStart(name));
+            cluster.advance(random.nextInt(200));
+        }
         if (random.nextInt(10) == 0) {
             cluster.partition(new int[size]);
             for (int id = 1; losesModes && id <= size; id++) {
@@ -195,6 +203,9 @@ class PlacementTest {
             requests.add(new MaintenanceRequest(Action.ENABLE, name, 0, false));
             requests.add(new MaintenanceRequest(Action.UNFREEZE, name, 0, false));
         }
+        // A request fails if another mode still prevents the start, so only the second round must succeed.
+        requests.forEach(request -> Futures.ignore(cluster.node(1).request(request)));
+        cluster.advance(SETTLE_MILLIS);
         var results = requests.stream().map(cluster.node(1)::request).toList();
         cluster.advance(SETTLE_MILLIS);
         results.forEach(
@@ -388,13 +399,14 @@ class PlacementTest {
         exit(3, new LocalState(Availability.UNCOORDINATED, false));
         exit(1, READY);
         assertOwners();
-        assertEquals("n3 (id 3) runs it without \"singleton: yes\".", waitReason(1));
+        assertEquals("n3 (id 3) runs it without \"singleton: yes\", or has one of its mounts active.", waitReason(1));
+        assertEquals(waitReason(1), waitReason(3));
         exit(3, READY);
         assertOwners(1);
     }
 
     @Test
-    void twoNodeOwnerContinuesAloneButStandbyNeedsConfirmation() {
+    void twoNodeOwnerContinuesAloneButTheOtherNeedsConfirmation() {
         start(2);
         assertFalse(cluster.node(2).placement().takeOver("web"));
         settle(1, 2);
@@ -409,7 +421,7 @@ class PlacementTest {
     }
 
     @Test
-    void twoNodeStandbyMayStartAloneAfterACleanStop() {
+    void twoNodePeerMayStartAloneAfterACleanStop() {
         start(2);
         exit(2, LocalState.ABSENT);
         cluster.node(1).handOver();

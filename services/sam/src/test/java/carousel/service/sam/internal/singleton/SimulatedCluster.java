@@ -12,6 +12,7 @@ import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.NodeNames;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.sam.SingletonStatus.Phase;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
@@ -55,6 +56,7 @@ final class SimulatedCluster {
     static final int STOP_TIMEOUT_MILLIS = 8000;
     static final int SETTLE_MILLIS = 30_000;
 
+    private static final int START_MILLIS = 100;
     private static final int SERVICE_PROCESS_ID = 1 << 30;
 
     private final ManualLoop loop = new ManualLoop();
@@ -228,6 +230,13 @@ final class SimulatedCluster {
         /** Whether writes of the fencing token and of the maintenance modes complete. */
         boolean hasDisk = true;
 
+        /** What an instance reports shortly after its start. */
+        Progress started = new Progress(Phase.RUNNING, 0, "", "", "", false);
+
+        /** Whether an instance exits in a planned stop. */
+        boolean stops = true;
+
+        private final Map<String, Progress> progress = new HashMap<>();
         private int side;
 
         Node(int id) {
@@ -308,13 +317,38 @@ final class SimulatedCluster {
 
         private void replaceSupervisor() {
             instances.clear();
+            progress.clear();
             inbox.clear();
             Supervisor previous = supervisor;
             supervisor = new Supervisor(this);
             if (previous != null) {
                 previous.membership.use(null);
             }
-            placement().localChanged(states, Set.of());
+            publish(Set.of());
+        }
+
+        private void publish(Set<Long> returnedTokens) {
+            Map<String, LocalState> all = new TreeMap<>();
+            states.forEach((name, state) -> all.put(
+                    name,
+                    new LocalState(
+                            state.availability(),
+                            state.isCrashLooping(),
+                            progress.getOrDefault(name, state.progress()),
+                            state.ownedToken())));
+            placement().localChanged(all, returnedTokens);
+        }
+
+        void report(String name, Progress next) {
+            progress.put(name, next);
+            publish(Set.of());
+        }
+
+        /** Requests an instance of a frozen singleton, without the checks of "carousel sam start". */
+        void requestFrozenStart(String name) {
+            if (side != 0 && !isFrozen && !instances.containsKey(name)) {
+                report(name, new Progress(Phase.DOWN, 0, "", "", "", true));
+            }
         }
 
         /** Returns the node's cpg service, whose callbacks pass through the inbox. */
@@ -395,9 +429,10 @@ final class SimulatedCluster {
             Long token = instances.remove(name);
             if (token != null) {
                 lease.release(token);
+                progress.remove(name);
             }
             states.compute(name, (key, before) -> next);
-            placement().localChanged(states, token == null ? Set.of() : Set.of(token));
+            publish(token == null ? Set.of() : Set.of(token));
         }
     }
 
@@ -456,7 +491,14 @@ final class SimulatedCluster {
             if (isActive()) {
                 assertEquals(List.of(), owners(name), "Node " + node.id + " starts a second instance of " + name);
                 assertTrue(token > lastTokens.getOrDefault(name, 0L), "The token of " + name + " has not risen");
-                oracle.starting(name, node.id);
+                Progress before = node.progress.remove(name);
+                oracle.starting(name, node.id, before != null && before.isStartRequested());
+                loop.newTimer(() -> {
+                            if (isActive() && node.instances.getOrDefault(name, 0L) == token) {
+                                node.report(name, node.started);
+                            }
+                        })
+                        .start(TimeUnit.MILLISECONDS.toNanos(START_MILLIS));
                 lastTokens.put(name, token);
                 node.instances.put(name, token);
                 Permit permit = node.lease.grant(token, lease);
@@ -481,6 +523,9 @@ final class SimulatedCluster {
             }
             if (timeoutMillis == Placement.PLANNED_STOP_MILLIS) {
                 oracle.stopping(name);
+                if (!node.stops) {
+                    return;
+                }
             }
             within(Math.min(timeoutMillis, STOP_TIMEOUT_MILLIS), () -> {
                 if (!node.isFrozen) {
