@@ -98,7 +98,10 @@ final class StatusJson {
                 .with("name", application.name())
                 .with("local_state", application.state().name().toLowerCase(Locale.ROOT))
                 .with("singleton", singleton != null);
-        return singleton == null ? json : withOwner(json, singleton.ownerNodeId());
+        return singleton == null
+                ? json
+                : withOwner(json, singleton.ownerNodeId())
+                        .with("phase", singleton.phase().label());
     }
 
     private JsonObject floating(BalancerStatus.Floating floating) {

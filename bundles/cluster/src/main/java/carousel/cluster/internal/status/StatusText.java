@@ -112,7 +112,10 @@ final class StatusText {
             if (singleton == null) {
                 table.row(application.name(), "per node", state + " on this node");
             } else if (singleton.ownerNodeId() != 0) {
-                table.row(application.name(), "singleton", "runs on " + names.name(singleton.ownerNodeId()));
+                table.row(
+                        application.name(),
+                        "singleton",
+                        singleton.describe(names.name(singleton.ownerNodeId())).replaceFirst("^is ", ""));
             } else {
                 boolean isDisabled = overview.maintenance().disabled().contains(application.name());
                 table.row(application.name(), "singleton", isDisabled ? "disabled" : "DOWN");

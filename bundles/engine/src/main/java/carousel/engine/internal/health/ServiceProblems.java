@@ -11,6 +11,7 @@ import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.sam.SingletonStatus.Phase;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -97,11 +98,12 @@ final class ServiceProblems {
         for (ApplicationStatus application : applications) {
             missing.remove(application.name());
             SingletonStatus singleton = application.singleton();
-            if (singleton != null && singleton.ownerNodeId() == 0) {
-                shared.add(vacancy(application.name(), singleton));
+            if (singleton != null && singleton.phase() != Phase.RUNNING) {
+                shared.add(outage(application.name(), singleton));
             }
             boolean isExplained = singleton != null
                     && (application.state() == State.WAITING_FOR_QUORUM
+                            || (maintenance.isStandby(localId) && singleton.ownerNodeId() != localId)
                             || (application.state() == State.STOPPING
                                     && application.lastFailure().isEmpty()));
             if (!HEALTHY.contains(application.state()) && !isExplained) {
@@ -116,8 +118,10 @@ final class ServiceProblems {
                 "If this lasts, read the node's log.")));
     }
 
-    private Problem vacancy(String name, SingletonStatus singleton) {
-        if (maintenance.disabled().contains(name)) {
+    /** Uses one kind from the stop of an instance until the next is healthy, because clients see one outage. */
+    private Problem outage(String name, SingletonStatus singleton) {
+        String owner = names.describe(singleton.ownerNodeId());
+        if (maintenance.disabled().contains(name) && singleton.ownerNodeId() == 0) {
             return new Problem(
                     WARNING,
                     "singleton_disabled",
@@ -125,14 +129,17 @@ final class ServiceProblems {
                     "Singleton " + name + " is disabled and runs on no node.",
                     command("enable " + name) + " starts it.");
         }
+        String advice = singleton.ownerNodeId() == 0
+                ? "If this lasts, fix the other problems in this list, or check \"carousel sam\" on each node."
+                : "If this lasts, check \"carousel sam\" and the log on that node.";
+        boolean isIntended =
+                maintenance.frozen().contains(name) || maintenance.disabled().contains(name);
         return new Problem(
-                maintenance.frozen().contains(name) ? WARNING : CRITICAL,
+                isIntended ? WARNING : CRITICAL,
                 "singleton_down",
                 name,
-                ("Singleton " + name + " runs on no reachable node. " + singleton.waitReason()).strip(),
-                singleton.waitReason().contains("\"carousel ")
-                        ? ""
-                        : "If this lasts, fix the other problems in this list, or check \"carousel sam\" on each node.");
+                ("Singleton " + name + " " + singleton.describe(owner) + ". " + singleton.waitReason()).strip(),
+                singleton.waitReason().contains("\"carousel ") ? "" : advice);
     }
 
     private Problem problemOf(ApplicationStatus application) {
@@ -144,7 +151,7 @@ final class ServiceProblems {
                 || state == State.STOPPING
                 || maintenance.frozen().contains(name);
         String condition = switch (state) {
-            case FAILED -> "has failed";
+            case FAILED -> isSpare && application.instance() == 0 ? "is not available" : "has failed";
             case PAUSING -> "is waiting to restart";
             default -> "is " + state.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         };

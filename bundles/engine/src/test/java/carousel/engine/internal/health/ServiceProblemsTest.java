@@ -10,6 +10,7 @@ import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.sam.SingletonStatus.Phase;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,27 @@ class ServiceProblemsTest {
         assertEquals(List.of(), summary(singleton(State.STANDBY, 2)));
         assertEquals(List.of("WARNING application_down web"), summary(singleton(State.FAILED, 2)));
         assertEquals(List.of("CRITICAL application_down web"), summary(singleton(State.PAUSING, 1)));
+    }
+
+    @Test
+    void aSingletonWithAnOwnerIsCriticalUnlessItIsHealthy() {
+        for (Phase phase : List.of(Phase.STARTING, Phase.UNHEALTHY, Phase.STOPPING)) {
+            List<Problem> found = problems(
+                    BalancerStatus.NONE,
+                    new ApplicationStatus(
+                            "web", State.STANDBY, 0, 0, 0, 0, "", "", new SingletonStatus(2, 9, "", phase)));
+            assertEquals(List.of("CRITICAL singleton_down web"), summary(found));
+            assertEquals(
+                    "Singleton web is " + phase.label() + " on db3 (id 2).",
+                    found.get(0).message());
+        }
+    }
+
+    @Test
+    void aNodeInStandbyNeedNotBeAbleToRunASingletonButReportsItsOutage() {
+        maintenance = new MaintenanceState(Set.of(1), Set.of(), Set.of(), Map.of());
+        assertEquals(List.of("NOTE standby db1"), summary(singleton(State.FAILED, 2)));
+        assertEquals(List.of("NOTE standby db1", "CRITICAL singleton_down web"), summary(singleton(State.FAILED, 0)));
     }
 
     @Test

@@ -36,6 +36,8 @@ public final class SamCommand {
 
             Each action affects only this node, so stop and fail move a singleton to another node.
             "cluster move", "cluster disable" and "cluster freeze" act on all nodes, and survive restarts.
+            On the last owner of a frozen singleton, start and restart run one instance; other nodes reject them.
+            Start also clears the warning that this node gave a singleton up.
             Use takeover only if you know that the other node is down.
 
             Options:

@@ -2,6 +2,7 @@ package carousel.shell.internal.view;
 
 import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
+import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;
 import carousel.text.Json.JsonObject;
 import carousel.text.TextTable;
@@ -19,7 +20,7 @@ final class SamText {
         TextTable table = new TextTable("APPLICATION", "STATE", "INSTANCE", "PROCESS", "RESTARTS", "LAST FAILURE");
         applications.forEach(application -> table.row(
                 application.name(),
-                state(application).replace('_', ' '),
+                label(application),
                 application.instance(),
                 application.processId() == 0 ? "-" : application.processId(),
                 application.restarts(),
@@ -40,10 +41,10 @@ final class SamText {
     }
 
     private static String placement(SingletonStatus singleton, NodeNames names) {
-        return singleton.ownerNodeId() == 0
-                ? " runs on no reachable node. " + singleton.waitReason()
-                : " runs on " + names.describe(singleton.ownerNodeId()) + " with fencing token "
-                        + singleton.fencingToken() + ".";
+        return " " + singleton.describe(names.describe(singleton.ownerNodeId()))
+                + (singleton.ownerNodeId() == 0
+                        ? ". " + singleton.waitReason()
+                        : " with fencing token " + singleton.fencingToken() + ".");
     }
 
     static JsonObject json(List<ApplicationStatus> applications) {
@@ -67,7 +68,19 @@ final class SamText {
                 ? json
                 : json.with("owner", Integer.toUnsignedLong(singleton.ownerNodeId()))
                         .with("fencing_token", singleton.fencingToken())
-                        .with("wait_reason", singleton.waitReason());
+                        .with("wait_reason", singleton.waitReason())
+                        .with("phase", singleton.phase().label());
+    }
+
+    /** Returns the state for people, to whom "standby" is the maintenance mode and "running" means healthy. */
+    private static String label(ApplicationStatus application) {
+        SingletonStatus singleton = application.singleton();
+        if (application.state() == State.RUNNING && singleton != null && singleton.ownerNodeId() != 0) {
+            return singleton.phase().label();
+        }
+        return application.state() == State.STANDBY
+                ? "idle"
+                : state(application).replace('_', ' ');
     }
 
     private static String state(ApplicationStatus application) {

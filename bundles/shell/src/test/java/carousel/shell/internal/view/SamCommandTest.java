@@ -98,7 +98,7 @@ class SamCommandTest {
                 {
                   "applications": [
                     {"name": "clock", "state": "running", "instance": 3, "process_id": 77, "supervisor_id": 76, "restarts": 2, "last_failure": "ended with status 1", "user": "", "singleton": false},
-                    {"name": "shop", "state": "waiting_for_quorum", "instance": 0, "process_id": 0, "supervisor_id": 78, "restarts": 0, "last_failure": "", "user": "www", "singleton": true, "owner": 0, "fencing_token": 0, "wait_reason": "This node has no quorum."}
+                    {"name": "shop", "state": "waiting_for_quorum", "instance": 0, "process_id": 0, "supervisor_id": 78, "restarts": 0, "last_failure": "", "user": "www", "singleton": true, "owner": 0, "fencing_token": 0, "wait_reason": "This node has no quorum.", "phase": "down"}
                   ]
                 }""", run("--json"));
         assertTrue(run("-h").contains("sam restart APPLICATION"));
@@ -111,6 +111,15 @@ class SamCommandTest {
                 new ApplicationStatus("web", State.STANDBY, 0, 0, 0, 0, "", "", new SingletonStatus(2, 9, ""));
         String text = SamText.of(List.of(web), new NodeNames(Map.of(2, "node3")));
         assertTrue(text.endsWith("Singleton web runs on node3 (id 2) with fencing token 9."), text);
+        assertTrue(text.contains(" idle ") && !text.contains("standby"), text);
+    }
+
+    @Test
+    void showsASingletonAsStartingUntilItIsHealthy() {
+        SingletonStatus starting = new SingletonStatus(2, 9, "", SingletonStatus.Phase.STARTING);
+        ApplicationStatus web = new ApplicationStatus("web", State.RUNNING, 1, 5, 4, 0, "", "", starting);
+        String text = SamText.of(List.of(web), new NodeNames(Map.of(2, "node3")));
+        assertTrue(text.contains("Singleton web is starting on node3") && !text.contains("run"), text);
     }
 
     @Test
