@@ -11,11 +11,14 @@ import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
 import carousel.service.maglev.internal.reconcile.HealthFinding;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +46,14 @@ public final class OwnerRequirements {
     private volatile Runnable changed = () -> {};
     private volatile @Nullable Sam sam;
 
+    /** Whether the states are those of a supervisor that has stopped, and has thereby stopped its singletons. */
+    private volatile boolean isSamRemoved;
+
     /** The result of the last poll; null before the first. */
     private volatile @Nullable List<ApplicationStatus> applications;
+
+    /** The singletons that were running and are now stopping. They keep their addresses to finish their requests. */
+    private volatile Set<String> draining = Set.of();
 
     /** It stays while the service is absent, as during an update of its bundle. */
     private volatile MaintenanceState modes = MaintenanceState.NONE;
@@ -97,12 +106,14 @@ public final class OwnerRequirements {
     public synchronized void unbind(Sam oldSam) {
         if (oldSam.equals(sam)) {
             sam = null;
+            isSamRemoved = true;
+            changed.run();
         }
     }
 
     /**
      * Requests the states of the applications without waiting. The previous states stay while the supervisor is absent,
-     * because its applications keep running during an update of its bundle.
+     * because its applications, apart from singletons, keep running during an update of its bundle.
      */
     void poll() {
         Sam current = sam;
@@ -110,18 +121,38 @@ public final class OwnerRequirements {
             var unused = current.applications().whenComplete((statuses, failure) -> {
                 isPolling.set(false);
                 if (statuses != null) {
-                    setApplications(statuses);
+                    polled(current, statuses);
                 }
             });
         }
     }
 
+    private synchronized void polled(Sam source, List<ApplicationStatus> statuses) {
+        if (source.equals(sam)) {
+            setApplications(statuses);
+            isSamRemoved = false;
+        }
+    }
+
     void setApplications(List<ApplicationStatus> now) {
         List<ApplicationStatus> before = applications;
+        Set<String> serving = new HashSet<>(draining);
+        if (before != null) {
+            serving.addAll(singletons(before, ApplicationStatus.State.RUNNING));
+        }
+        serving.retainAll(singletons(now, ApplicationStatus.State.STOPPING));
+        draining = serving;
         applications = now;
         if (before == null || !states(before).equals(states(now))) {
             changed.run();
         }
+    }
+
+    private static Set<String> singletons(List<ApplicationStatus> statuses, ApplicationStatus.State state) {
+        return statuses.stream()
+                .filter(status -> status.singleton() != null && status.state() == state)
+                .map(ApplicationStatus::name)
+                .collect(Collectors.toSet());
     }
 
     private static List<ApplicationStatus.State> states(List<ApplicationStatus> statuses) {
@@ -193,6 +224,12 @@ public final class OwnerRequirements {
                 .findAny();
         if (state.isEmpty()) {
             return Status.blocked("This node has no application " + name + ". Add it to the section sam.");
+        }
+        if (isSamRemoved && isSingleton(name)) {
+            return SINGLETON_STANDBY;
+        }
+        if (draining.contains(name)) {
+            return Status.READY;
         }
         boolean isLeaving = state.get() == ApplicationStatus.State.STOPPING
                 || modes.disabled().contains(name);

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
+import carousel.api.sam.Sam;
 import carousel.api.sam.SingletonStatus;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.OwnerRequirements.Verdict;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.reconcile.HealthFinding;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,6 +73,27 @@ class OwnerRequirementsTest {
     }
 
     @Test
+    void singletonKeepsItsAddressUntilItHasStoppedButDoesNotGainItWhileStopping() {
+        assertEquals(Abstention.NONE, withSingleton(State.RUNNING, 1));
+        assertEquals(Abstention.NONE, withSingleton(State.STOPPING, 1));
+        assertEquals(Abstention.NONE, withSingleton(State.STOPPING, 1));
+        withSingleton(State.STARTING, 1);
+        assertEquals(Abstention.SINGLETON, withSingleton(State.STOPPING, 1));
+    }
+
+    @Test
+    void singletonLosesItsAddressWithItsSupervisor() {
+        Sam sam = (Sam) Proxy.newProxyInstance(
+                Sam.class.getClassLoader(),
+                new Class<?>[] {Sam.class},
+                (self, method, arguments) -> arguments[0] == self);
+        requirements.bind(sam);
+        assertEquals(Abstention.NONE, withSingleton(State.RUNNING, 1));
+        requirements.unbind(sam);
+        assertEquals(Abstention.SINGLETON, withSingleton(State.RUNNING, 1));
+    }
+
+    @Test
     void nodeInStandbyKeepsOnlyAddressOfRunningSingletonAndReactsImmediately() {
         AtomicInteger wakeups = new AtomicInteger();
         requirements.onChange(wakeups::incrementAndGet);
@@ -80,8 +103,8 @@ class OwnerRequirementsTest {
         assertEquals(Abstention.MAINTENANCE, requirements.of(plain, 1, Map.of()).abstention());
         assertEquals(Abstention.NONE, requirements.of(plain, 2, Map.of()).abstention());
         assertEquals(Abstention.NONE, withSingleton(State.RUNNING, 1));
-        assertEquals(Abstention.MAINTENANCE, withSingleton(State.STOPPING, 1));
-        assertEquals(Abstention.SINGLETON, withSingleton(State.STOPPING, 2));
+        assertEquals(Abstention.MAINTENANCE, withSingleton(State.STANDBY, 1));
+        assertEquals(Abstention.SINGLETON, withSingleton(State.STANDBY, 2));
         assertEquals(3, wakeups.get(), "an unchanged state must not start a pass, which polls again");
     }
 }
