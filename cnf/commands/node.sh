@@ -145,8 +145,8 @@ await_step() {
 help_stop() {
     cat << 'END'
 ./carousel stop [NAME]
-Stops a node cleanly and waits until it has exited.
-Exit status: 0 stopped or not running, 1 still running after 15 s, 2 usage error.
+Stops a node cleanly and waits until it has exited. The timeout is 15 s, plus the time that its applications may take.
+Exit status: 0 stopped or not running, 1 timeout, 2 usage error.
 END
 }
 
@@ -159,9 +159,15 @@ stop() {
     fi
     kill -TERM "$pid"
     begin_steps "$pid"
+    timeout_seconds=0
     while is_running; do
-        await_step "$pid" "$STOP_TIMEOUT_SECONDS" ||
-            fail 1 "instance \"$name\" (process $pid) is still running after $STOP_TIMEOUT_SECONDS s; its log is $state/carousel.log"
+        # A node that waits for its applications writes the seconds that they may take to this file.
+        drain_seconds=0
+        { read -r drain_seconds < "$state/stopping"; } 2> /dev/null || true
+        limit_seconds=$((STOP_TIMEOUT_SECONDS + ${drain_seconds:-0}))
+        [ "$limit_seconds" -le "$timeout_seconds" ] || timeout_seconds=$limit_seconds
+        await_step "$pid" "$timeout_seconds" ||
+            fail 1 "instance \"$name\" (process $pid) is still running after $timeout_seconds s; its log is $state/carousel.log"
     done
     echo "instance \"$name\" is stopped"
 }

@@ -6,6 +6,7 @@ import carousel.launcher.archive.Training;
 import carousel.launcher.resident.NativeBindings;
 import carousel.launcher.resident.ResidentCode;
 import carousel.logging.NodeLog;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -50,6 +51,7 @@ final class StandaloneFramework {
     private final Framework framework;
     private final ClassArchive archive;
     private final LongSupplier loadAwareNanos;
+    private final StateDirectory stateDirectory;
     private final ReadyFile readiness;
     private final AtomicInteger exitStatus = new AtomicInteger();
     private final CountDownLatch exitRequested = new CountDownLatch(1);
@@ -62,6 +64,7 @@ final class StandaloneFramework {
         this.framework = framework;
         this.archive = archive;
         this.loadAwareNanos = loadAwareNanos;
+        this.stateDirectory = stateDirectory;
         this.readiness = new ReadyFile(stateDirectory);
     }
 
@@ -166,9 +169,9 @@ final class StandaloneFramework {
     }
 
     /**
-     * Stops all bundles cleanly.
+     * Stops the supervised applications and then all bundles cleanly.
      *
-     * @param timeoutMillis how long to wait, excluding time in which the process waits for a CPU
+     * @param timeoutMillis how long to wait for the bundles, excluding time in which the process waits for a CPU
      * @return the exit status of the process, which is {@link NodeFailure#OTHER} after a timeout
      */
     int stop(long timeoutMillis) throws InterruptedException {
@@ -178,11 +181,31 @@ final class StandaloneFramework {
             LOGGER.error("The class archive cannot be completed: {}", NodeFailure.reason(e));
             exitStatus.compareAndSet(0, NodeFailure.OTHER);
         }
+        drain();
         if (!stopBundles(timeoutMillis)) {
             LOGGER.error("bundles did not stop within {} ms, exiting anyway", timeoutMillis);
             exitStatus.compareAndSet(0, NodeFailure.OTHER);
         }
         return exitStatus.get();
+    }
+
+    /** Waits for the supervised applications. A node that fails, before or meanwhile, must exit without that delay. */
+    private void drain() throws InterruptedException {
+        Drain.run(framework.getBundleContext(), () -> exitStatus.get() == 0, this::announceDrain);
+    }
+
+    /** Publishes the limit for scripts that wait for the exit. The log's thread writes it, because the disk may stall. */
+    private void announceDrain(long leftMillis) {
+        long seconds = TimeUnit.MILLISECONDS.toSeconds(leftMillis) + 1;
+        LOGGER.info("The node stays in the ring for up to {} s, until its applications have stopped.", seconds);
+        Runnable write = () -> {
+            try {
+                stateDirectory.write("stopping", seconds + "\n");
+            } catch (IOException e) {
+                LOGGER.warn("Cannot write the file {}/stopping: {}", stateDirectory.path(), NodeFailure.reason(e));
+            }
+        };
+        Futures.logFailure(NodeLog.process().runAfterQueuedLines(write), LOGGER, "Announcing the stop");
     }
 
     /** Returns the exit status for a stop that fails. */
@@ -296,6 +319,7 @@ final class StandaloneFramework {
         boolean hasStopped = false;
         try {
             exitRequested.await();
+            drain();
             hasStopped = stopBundles(EXIT_TIMEOUT_MILLIS) && framework.getState() != Bundle.ACTIVE;
             if (!hasStopped) {
                 Main.drainLog(); // At the task limit, the JVM exits without running the hook.

@@ -182,6 +182,7 @@ final class StateDirectory implements AutoCloseable {
     /** Removes the files that indicate a running node, which a killed node leaves behind. */
     private void clear() throws IOException {
         delete("ready");
+        delete("stopping");
         delete("pid");
         delete("shell.address");
         overflow.remove();

@@ -12,13 +12,18 @@ import carousel.engine.internal.process.SystemdNotifier;
 import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
@@ -57,6 +62,8 @@ public final class ProcessEnvironment {
     private final SystemdNotifier serviceManager =
             new SystemdNotifier(System.getenv(SystemdNotifier.ADDRESS_VARIABLE), () -> datagrams);
 
+    private @Nullable ServiceRegistration<Runnable> drainProgress;
+
     // The next four fields are guarded by this object's lock.
     private @Nullable LogTargets targets;
     private @Nullable ProcessControl process;
@@ -66,6 +73,22 @@ public final class ProcessEnvironment {
     @Activate
     public ProcessEnvironment(@Reference EventLoop loop) {
         this.loop = loop;
+    }
+
+    /** Registers the service that the launcher calls while a stopping node waits for its applications. */
+    @Activate
+    void activate(BundleContext bundle) {
+        drainProgress = bundle.registerService(
+                Runnable.class,
+                serviceManager::draining,
+                FrameworkUtil.asDictionary(Map.of("carousel.draining", true)));
+    }
+
+    @Deactivate
+    void deactivate() {
+        if (drainProgress != null) {
+            drainProgress.unregister();
+        }
     }
 
     /**

@@ -2,8 +2,10 @@ package carousel.engine.internal.process;
 
 import carousel.api.os.LocalDatagrams;
 import carousel.api.os.LocalDatagrams.LocalDatagramSocket;
+import carousel.text.log.LogLimiter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,6 +21,11 @@ public final class SystemdNotifier {
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
+    /** The time in which a stopping node must report again or exit. It equals the unit's {@code TimeoutStopSec}. */
+    private static final long EXTENSION_MICROS = 60_000_000;
+
+    private final LogLimiter failureLog = LogLimiter.every(Duration.ofSeconds(10));
+    private volatile boolean isStopping;
     private final @Nullable String address;
     private final Supplier<@Nullable LocalDatagrams> datagrams;
 
@@ -32,11 +39,20 @@ public final class SystemdNotifier {
     }
 
     public void ready() {
-        send("READY=1");
+        if (!isStopping) {
+            send("READY=1");
+        }
     }
 
     public void stopping() {
+        isStopping = true;
         send("STOPPING=1");
+    }
+
+    /** Reports that the node waits for its applications, and extends the timeout of the stop. Call it repeatedly. */
+    public void draining() {
+        isStopping = true;
+        send("STOPPING=1\nEXTEND_TIMEOUT_USEC=" + EXTENSION_MICROS);
     }
 
     /** Sends a state without blocking. Logs a failure, because the service manager may be waiting for the state. */
@@ -46,16 +62,19 @@ public final class SystemdNotifier {
         }
         LocalDatagrams service = datagrams.get();
         if (service == null) {
-            LOG.warn(
-                    "Cannot notify the service manager at {} of {}: the bundle carousel.native is not active",
-                    address,
-                    state);
+            logFailure(state, "the bundle carousel.native is not active");
             return;
         }
         try (LocalDatagramSocket socket = service.connect(address)) {
             socket.send(state.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
-            LOG.warn("Cannot notify the service manager at {} of {}: {}", address, state, e.getMessage());
+            logFailure(state, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private synchronized void logFailure(String state, String reason) {
+        if (!isStopping || failureLog.tryAcquire(System.nanoTime())) {
+            LOG.warn("Cannot notify the service manager at {} of {}: {}", address, state.replace('\n', ' '), reason);
         }
     }
 }

@@ -35,6 +35,14 @@ class SystemdNotifierTest {
     }
 
     @Test
+    void drainingNodeExtendsTheTimeoutAndIsNeverReadyAgain() {
+        SystemdNotifier manager = new SystemdNotifier("@notify", this::recorder);
+        manager.draining();
+        manager.ready();
+        assertEquals(List.of("@notify STOPPING=1\nEXTEND_TIMEOUT_USEC=60000000", "closed"), sent);
+    }
+
+    @Test
     void sendsNothingWithoutAddress() {
         new SystemdNotifier(null, this::recorder).ready();
         new SystemdNotifier("", this::recorder).ready();

@@ -15,13 +15,13 @@ import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
+import carousel.api.quorum.Votequorum;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.api.totem.Lease;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.singleton.NodeLease;
-import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -30,14 +30,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -59,8 +60,11 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {Sam.class, ProblemSource.class},
+        service = {},
         immediate = true)
+@Capability(
+        namespace = "osgi.service",
+        attribute = "objectClass:List<String>=\"carousel.api.diagnosis.ProblemSource,carousel.api.sam.Sam\"")
 public final class SamComponent implements Sam, ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String SECTION = "sam.";
@@ -69,20 +73,26 @@ public final class SamComponent implements Sam, ProblemSource {
     /** The framework property that creates the supervision at the start if it is {@code false}. */
     private static final String LAZY = "carousel.sam.lazy";
 
-    /** How long applications have to stop at node shutdown. The launcher's timeout for all bundles is longer. */
-    private static final long SHUTDOWN_TIMEOUT_MILLIS = 5000;
-
     /** Holds the sockets of applications that run as another user, who cannot enter the state directory. */
     private static final Path RUNTIME_DIRECTORY = Path.of("/run/carousel-sam");
 
     private final Bundle framework;
     private final BundleContext bundleContext;
 
+    /** Supplies the launcher's exit status, which is 0 unless the node has failed. */
+    private final IntSupplier exitStatus;
+
     private final Path directory;
     private final SupervisorLoop loop;
     private final ServiceRegistration<StatisticsSource> statistics;
     private final MaintenanceService maintenance;
     private final ServiceRegistration<Maintenance> maintenanceRegistration;
+
+    /** The component registers these services itself, so that they stay available while the singletons stop. */
+    private List<ServiceRegistration<?>> registrations = List.of();
+
+    /** Whether the node has begun to stop, so that no application may start. */
+    private volatile boolean isDraining;
 
     /** Null until it is first needed. Only the event loop writes this field. */
     private volatile @Nullable Supervision supervision;
@@ -93,6 +103,13 @@ public final class SamComponent implements Sam, ProblemSource {
     private volatile @Nullable Icmap map;
     private volatile @Nullable Cpg cpg;
     private volatile @Nullable Quorum quorumService;
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable Votequorum votes;
+
     private final NodeLease lease = new NodeLease(System::nanoTime);
 
     /** The tracker that is open on each bound service. */
@@ -101,7 +118,12 @@ public final class SamComponent implements Sam, ProblemSource {
     private volatile @Nullable SamConfigurationReader configurationReader;
 
     @Activate
-    public SamComponent(BundleContext bundle) throws IOException {
+    public SamComponent(
+            BundleContext bundle,
+            @Reference(target = "(carousel.exit.status=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
+                    IntSupplier exitStatus)
+            throws IOException {
+        this.exitStatus = exitStatus == null ? () -> 0 : exitStatus;
         bundleContext = bundle;
         framework = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID);
         String state = Objects.requireNonNull(
@@ -120,6 +142,14 @@ public final class SamComponent implements Sam, ProblemSource {
         });
         statistics = bundle.registerService(StatisticsSource.class, new SamStatistics(this::applications), null);
         maintenanceRegistration = bundle.registerService(Maintenance.class, maintenance, null);
+    }
+
+    @Activate
+    void activate(BundleContext bundle) {
+        registrations = List.of(
+                bundle.registerService(new String[] {Sam.class.getName(), ProblemSource.class.getName()}, this, null),
+                bundle.registerService(
+                        LongSupplier.class, this::drain, FrameworkUtil.asDictionary(Map.of("carousel.drain", true))));
     }
 
     /**
@@ -144,7 +174,7 @@ public final class SamComponent implements Sam, ProblemSource {
     private Supervision supervision() {
         Supervision present = supervision;
         if (present == null) {
-            if (isClosing) {
+            if (isClosing || isDraining) {
                 throw new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor has stopped.");
             }
             try {
@@ -168,7 +198,8 @@ public final class SamComponent implements Sam, ProblemSource {
                 lease,
                 () -> cpg,
                 () -> HandoverStore.highestToken(framework.getBundleContext()),
-                () -> SingletonAddresses.query(bundleContext));
+                () -> SingletonAddresses.query(bundleContext),
+                () -> votes);
     }
 
     private QuorumState currentQuorum() {
@@ -181,13 +212,18 @@ public final class SamComponent implements Sam, ProblemSource {
         ifStarted(started -> started.singletons().servicesChanged());
     }
 
-    private void handOverSingletons() {
-        ifStarted(started -> started.singletons().handOver(SHUTDOWN_TIMEOUT_MILLIS));
+    /** Returns the supervision for a request that starts an application. */
+    private Supervision supervisionForStart() {
+        if (isDraining) {
+            throw new CorosyncException(
+                    CorosyncStatus.LIBRARY, "No application can start, because the node is stopping.");
+        }
+        return supervision();
     }
 
     private void startOrLog() {
         try {
-            if (!isClosing) {
+            if (!isClosing && !isDraining) {
                 supervisor();
             }
         } catch (CorosyncException e) {
@@ -212,16 +248,21 @@ public final class SamComponent implements Sam, ProblemSource {
 
     /** Stops the applications if the node is stopping. Otherwise hands them over to the next supervisor. */
     @Deactivate
-    void deactivate() throws InterruptedException {
+    void deactivate() {
+        if (isNodeStopping()) {
+            drain();
+        } else {
+            ifStarted(started -> started.plannedStop().beginBundleStop());
+        }
+        ifStarted(started -> started.plannedStop().await());
+        registrations.forEach(ServiceRegistration::unregister);
         statistics.unregister();
         maintenanceRegistration.unregister();
-        handOverSingletons();
         onLoop(() -> {
             isClosing = true;
             ifStarted(Supervision::closeSocket);
         });
-        if (isNodeStopping()) {
-            stopApplications();
+        if (isDraining) {
             loop.close(() -> {});
         } else {
             loop.close(() -> ifStarted(started -> HandoverStore.put(
@@ -230,20 +271,20 @@ public final class SamComponent implements Sam, ProblemSource {
         ifStarted(Supervision::close);
     }
 
-    private CompletableFuture<Void> stopAll() {
-        return supervision == null
-                ? CompletableFuture.completedFuture(null)
-                : supervisor().stopAll(SHUTDOWN_TIMEOUT_MILLIS);
-    }
-
-    private void stopApplications() throws InterruptedException {
-        try {
-            loop.call(this::stopAll).get(SHUTDOWN_TIMEOUT_MILLIS + 1000, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn(
-                    "Some applications did not stop in time and will be killed by their guard processes: {}",
-                    e.toString());
+    /**
+     * Stops all applications without blocking, because the node is about to stop. The launcher polls this method before
+     * it stops any bundle.
+     *
+     * @return the milliseconds that the stop may still take, or 0 if it is over
+     */
+    private long drain() {
+        isDraining = true;
+        Supervision started = supervision;
+        if (started == null) {
+            return 0;
         }
+        started.plannedStop().beginNodeStop(exitStatus.getAsInt() != 0);
+        return started.plannedStop().poll();
     }
 
     // ---- dynamic references
@@ -265,19 +306,17 @@ public final class SamComponent implements Sam, ProblemSource {
     }
 
     /**
-     * Unbinds the node. At a shutdown, the node leaves the ring when this method returns, so the singletons move now.
-     * Otherwise applications keep running: either a new node service follows or the process exits.
+     * Unbinds the node. At a shutdown, the node leaves the ring when this method returns, so the applications stop now
+     * if no launcher has drained the node. Otherwise they keep running: a new node service follows or the process exits.
      */
     void unbindNode(Node oldNode) {
         SamConfigurationReader present = configurationReader;
         if (present != null && present.belongsTo(oldNode)) {
             configurationReader = null;
         }
-        Supervision started = supervision;
-        if (isNodeStopping() && started != null && started.singletons().isActive()) {
-            // Stop the other applications too, because two stop timeouts in a row would exceed the launcher's.
-            onLoop(() -> Futures.logFailure(stopAll(), LOG, "Stopping the applications"));
-            handOverSingletons();
+        if (isNodeStopping()) {
+            drain();
+            ifStarted(started -> started.plannedStop().await());
         }
     }
 
@@ -379,7 +418,7 @@ public final class SamComponent implements Sam, ProblemSource {
     private void applyQuorum(boolean wasQuorate) {
         if (isNodeStopping()) {
             // The node is shutting down. Stop the applications, because reporting lost quorum would restart them.
-            Futures.logFailure(stopAll(), LOG, "Stopping the applications");
+            drain();
         } else {
             ifStarted(started -> started.supervisor()
                     .quorumChanged(wasQuorate && currentQuorum().quorate()));
@@ -414,7 +453,7 @@ public final class SamComponent implements Sam, ProblemSource {
 
     @Override
     public CompletableFuture<Void> add(Application application) {
-        return runOnLoop(() -> supervisor().add(application));
+        return runOnLoop(() -> supervisionForStart().supervisor().add(application));
     }
 
     @Override
@@ -432,7 +471,7 @@ public final class SamComponent implements Sam, ProblemSource {
 
     @Override
     public CompletableFuture<Void> start(String name) {
-        return loop.call(() -> supervision().singletons().start(name, false));
+        return loop.call(() -> supervisionForStart().singletons().start(name, false));
     }
 
     @Override
@@ -447,7 +486,7 @@ public final class SamComponent implements Sam, ProblemSource {
 
     @Override
     public CompletableFuture<Void> restart(String name) {
-        return loop.call(() -> supervision().singletons().start(name, true));
+        return loop.call(() -> supervisionForStart().singletons().start(name, true));
     }
 
     @Override

@@ -31,9 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,9 +45,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Singletons {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
-
-    /** How long a stopping node waits for a successor, in addition to the stop timeout. */
-    private static final long SUCCESSOR_TIMEOUT_MILLIS = 1000;
 
     /** A singleton that has no owner for a shorter time is being restarted or moved, which is not worth a log line. */
     private static final long VACANCY_LOG_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -307,11 +302,6 @@ final class Singletons {
         }
     }
 
-    /** Returns whether this node takes part in the placement. Thread-safe. */
-    boolean isActive() {
-        return running != null;
-    }
-
     /** Applies a change of the quorum, of the lease or of the cpg service. Thread-safe. */
     void servicesChanged() {
         Running present = running;
@@ -337,22 +327,20 @@ final class Singletons {
         });
     }
 
-    /** Moves all singletons to other nodes, and waits for that. Call it on another thread. Repeated calls do nothing. */
-    void handOver(long stopTimeoutMillis) {
-        boolean isRepeated = isLeaving;
+    /** Moves all singletons to other nodes; see {@link PlacementService#handOver}. Thread-safe. */
+    CompletableFuture<Void> handOver(boolean isNodeStopping) {
         isLeaving = true;
         Running present = running;
-        if (present == null || isRepeated) {
-            return;
-        }
-        try {
-            present.service()
-                    .handOver(stopTimeoutMillis)
-                    .get(stopTimeoutMillis + SUCCESSOR_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Some singletons were not handed over in time. Other nodes start them after the takeover delay.");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        return present == null
+                ? CompletableFuture.completedFuture(null)
+                : present.service().handOver(isNodeStopping);
+    }
+
+    /** Sets whether the other nodes lose quorum when this stopping node leaves. Thread-safe. */
+    void setNeededForQuorum(boolean isNeeded) {
+        Running present = running;
+        if (present != null) {
+            present.service().setNeededForQuorum(isNeeded);
         }
     }
 

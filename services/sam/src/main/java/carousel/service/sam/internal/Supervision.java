@@ -25,6 +25,7 @@ final class Supervision {
     private final ChildServer server;
     private final UserSockets userSockets;
     private final Singletons singletons;
+    private final PlannedStop plannedStop;
 
     /** Prepares the directory and opens the socket for the applications. */
     Supervision(Path directory, Path runtimeDirectory, SupervisorLoop loop, SupervisorServices services)
@@ -44,6 +45,7 @@ final class Supervision {
                         () -> singletons().applicationsChanged()),
                 host::javaCommand);
         singletons = new Singletons(loop, supervisor, services, new TokenFile(host.directory()));
+        plannedStop = new PlannedStop(loop, supervisor, singletons, services.votes());
         try {
             server = new ChildServer(host.directory(), loop, supervisor);
         } catch (IOException e) {
@@ -58,6 +60,11 @@ final class Supervision {
 
     Singletons singletons() {
         return singletons;
+    }
+
+    /** Returns the stop of the applications. Thread-safe. */
+    PlannedStop plannedStop() {
+        return plannedStop;
     }
 
     void configure(ClusterConfiguration configuration) {

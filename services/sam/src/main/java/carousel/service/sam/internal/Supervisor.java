@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +51,9 @@ final class Supervisor implements ChildAcceptor {
     private final SupervisorContext context;
     private final ApplicationKeys.JavaCommand java;
     private final LoopTimer pollTimer;
-    private final SortedMap<String, SupervisedApplication> applications = new TreeMap<>();
+
+    /** Concurrent for {@link #longestStopTimeoutMillis}. */
+    private final SortedMap<String, SupervisedApplication> applications = new ConcurrentSkipListMap<>();
 
     /** For each application that is stopping, its replacement, or empty if it is being removed. */
     private final Map<String, Optional<Application>> successors = new HashMap<>();
@@ -73,6 +76,7 @@ final class Supervisor implements ChildAcceptor {
     private Map<String, SingletonStatus> placement = Map.of();
 
     private NodeNames nodeNames = NodeNames.NONE;
+    private boolean isStoppingAll;
 
     Supervisor(SupervisorContext context, ApplicationKeys.JavaCommand java) {
         this.context = context;
@@ -103,6 +107,9 @@ final class Supervisor implements ChildAcceptor {
      * application whose new settings are rejected continues with its old settings.
      */
     void configure(SamConfiguration configuration) {
+        if (isStoppingAll) {
+            return;
+        }
         SortedMap<String, String> rejections = new TreeMap<>(configuration.rejected());
         Set<String> present = new HashSet<>(rejections.keySet());
         cancelRetries();
@@ -454,8 +461,17 @@ final class Supervisor implements ChildAcceptor {
         return running.session();
     }
 
-    /** Stops all applications. The future completes when all their processes have exited. */
+    /** Returns the longest stop timeout of all applications. Thread-safe. */
+    long longestStopTimeoutMillis() {
+        return applications.values().stream()
+                .mapToLong(application -> application.settings().stopTimeoutMillis())
+                .max()
+                .orElse(0);
+    }
+
+    /** Stops all applications and ignores later reloads. The future completes when all processes have exited. */
     CompletableFuture<Void> stopAll(long timeoutMillis) {
+        isStoppingAll = true;
         cancelRetries();
         successors.replaceAll((name, next) -> Optional.empty());
         List<CompletableFuture<Void>> stops = new ArrayList<>();

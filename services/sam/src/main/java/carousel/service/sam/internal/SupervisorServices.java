@@ -4,6 +4,7 @@ import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.quorum.QuorumState;
+import carousel.api.quorum.Votequorum;
 import carousel.service.sam.internal.singleton.NodeLease;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,4 +25,5 @@ record SupervisorServices(
         NodeLease lease,
         Supplier<@Nullable Cpg> cpg,
         Supplier<AtomicLong> highestToken,
-        Supplier<CompletableFuture<BalancerStatus>> balancer) {}
+        Supplier<CompletableFuture<BalancerStatus>> balancer,
+        Supplier<@Nullable Votequorum> votes) {}

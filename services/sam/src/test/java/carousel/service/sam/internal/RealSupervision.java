@@ -64,7 +64,8 @@ final class RealSupervision {
                 lease,
                 () -> cpg,
                 () -> highestToken,
-                () -> CompletableFuture.completedFuture(balancer));
+                () -> CompletableFuture.completedFuture(balancer),
+                () -> null);
         Supervision opened = new Supervision(directory.resolve("sam"), directory.resolve("run"), on, services);
         on.execute(() -> {
             opened.supervisor().resume(handovers);
@@ -175,7 +176,8 @@ final class RealSupervision {
     /** Replaces the supervision, as an update of the bundle does. */
     void update() throws IOException {
         List<Handover> handovers = new ArrayList<>();
-        supervision.singletons().handOver(5000);
+        supervision.plannedStop().beginBundleStop();
+        supervision.plannedStop().await();
         loop.execute(supervision::closeSocket);
         loop.close(() -> handovers.addAll(supervision.supervisor().handOver()));
         supervision.close();

@@ -32,7 +32,7 @@ class SamComponentTest {
     private SamComponent component;
 
     @AfterEach
-    void deactivate() throws InterruptedException {
+    void deactivate() {
         component.deactivate();
     }
 
@@ -78,7 +78,7 @@ class SamComponentTest {
     /** Activates the component, and waits for its first task by querying the applications. */
     private void activate() throws IOException, InterruptedException, ExecutionException {
         properties.put("carousel.state", state.toString());
-        component = new SamComponent(fake(BundleContext.class));
+        component = new SamComponent(fake(BundleContext.class), null);
         assertEquals(List.of(), component.applications().get());
     }
 

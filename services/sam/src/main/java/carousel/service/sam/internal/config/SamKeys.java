@@ -72,7 +72,7 @@ final class SamKeys {
      */
     static final Key WARN_SIGNAL = TABLE.add(Key.text("warn_signal", "TERM"));
 
-    /** The time from {@code warn_signal} to SIGKILL in a stop. When the node stops, it is at most 5 s. */
+    /** The time from {@code warn_signal} to SIGKILL in a stop. It also applies when the node stops cleanly. */
     static final Key STOP_TIMEOUT =
             TABLE.add(Key.number("stop_timeout", Application.STOP_TIMEOUT_MILLIS, 1, MAX_MILLIS));
 

@@ -84,6 +84,8 @@ final class Placement {
     private Set<Integer> members = Set.of();
     private @Nullable PlacementReport sent;
     private boolean isLeaving;
+    private boolean isNodeStopping;
+    private boolean isNeededForQuorum;
     private boolean isStoring;
 
     /** Creates a placement that reads the quorum and the lease before each decision, because it may have been paused. */
@@ -232,10 +234,24 @@ final class Placement {
     }
 
     /** Stops all instances permanently, so that other nodes can take over before this one leaves the group. */
-    void leave(long timeoutMillis) {
+    void leave(boolean withNode) {
         isLeaving = true;
-        slots.forEach((name, slot) -> stop(name, slot, timeoutMillis, "its supervisor is stopping"));
+        isNodeStopping = withNode;
+        isNeededForQuorum = withNode; // until the votes are known
+        String reason = withNode ? "this node is stopping" : "its supervisor is stopping";
+        slots.forEach((name, slot) -> stop(name, slot, PLANNED_STOP_MILLIS, reason));
         update();
+    }
+
+    /**
+     * Sets whether the others lose quorum when this stopping node leaves. It then acknowledges no claim, because the
+     * successor would be killed in the middle of its start.
+     */
+    void setNeededForQuorum(boolean isNeeded) {
+        if (isNeeded != isNeededForQuorum) {
+            isNeededForQuorum = isNeeded;
+            update();
+        }
     }
 
     /** Accepts the operator's confirmation that the other node is down. Returns false if none is needed. */
@@ -434,7 +450,7 @@ final class Placement {
 
     private Set<Claim> acknowledgements() {
         Set<Claim> claims = new HashSet<>();
-        if (takeoverDelay.awaitedNode().isEmpty()) {
+        if (takeoverDelay.awaitedNode().isEmpty() && !isNeededForQuorum) {
             // Only the missing acknowledgement keeps a node of release 0.3.0 from starting a disabled singleton.
             reports.forEach((nodeId, report) -> report.entries().forEach((name, entry) -> {
                 if (entry.claimToken() != 0 && !entry.isStarted() && view().allowsClaim(name, nodeId)) {
@@ -478,14 +494,29 @@ final class Placement {
         return new PlacementView(settings, quorum, members, reports, maintenance.modes());
     }
 
+    /**
+     * Returns whether the instances that {@link #leave} waits for have exited. A stopping node also waits for those of
+     * other leaving nodes, which may need its vote to keep their leases when the whole cluster stops.
+     */
+    boolean hasStoppedInstances() {
+        boolean isAnotherStopping = isNodeStopping
+                && isConnected()
+                && reports.values().stream()
+                        .filter(PlacementReport::isLeaving)
+                        .anyMatch(report -> report.entries().values().stream().anyMatch(Entry::isStarted));
+        return isLeaving && !isAnotherStopping && slots.values().stream().noneMatch(slot -> slot.isStarted);
+    }
+
     /** Returns whether staying in the group after {@link #leave} would no longer speed up a takeover. */
     boolean isHandedOver() {
-        if (!isLeaving || slots.values().stream().anyMatch(slot -> slot.isStarted)) {
+        if (!hasStoppedInstances()) {
             return false;
         }
-        boolean isStartPending = slots.entrySet().stream()
-                .anyMatch(slot -> obstacle(slot.getKey(), slot.getValue()).isEmpty()
-                        && bestCandidate(slot.getKey(), slot.getValue()).isPresent());
+        boolean isStartPending = !isNeededForQuorum
+                && slots.entrySet().stream()
+                        .anyMatch(slot -> obstacle(slot.getKey(), slot.getValue())
+                                        .isEmpty()
+                                && bestCandidate(slot.getKey(), slot.getValue()).isPresent());
         return !isConnected() || (!isStartPending && Objects.equals(sent, reports.get(settings.nodeId())));
     }
 

@@ -35,6 +35,9 @@ public final class PlacementService {
 
     private static final long STORE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How long a leaving node waits for the successors after the instances have exited. */
+    private static final long SUCCESSOR_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** Passes the decisions to the supervisor. The methods must not block. */
     public interface Listener {
         void granted(String name, Permit permit);
@@ -54,6 +57,7 @@ public final class PlacementService {
     private final PlacementGroup group;
     private final MaintenanceChanges changes;
     private final LoopTimer quorumPoll;
+    private final LoopTimer successorTimeout;
     private final Map<Long, Permit> permits = new HashMap<>();
     private final Map<String, Permit> newestPermits = new HashMap<>();
     private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
@@ -77,6 +81,7 @@ public final class PlacementService {
         changes = new MaintenanceChanges(loop, placement);
         group = new PlacementGroup(loop, placement);
         quorumPoll = loop.newTimer(this::readQuorum);
+        successorTimeout = loop.newTimer(() -> handedOver.complete(null));
     }
 
     public void configure(PlacementSettings settings) {
@@ -134,10 +139,19 @@ public final class PlacementService {
                 .thenApply(members -> members.stream().anyMatch(PlacementGroup::isService));
     }
 
-    /** Stops all instances. The future completes when other nodes have taken over, or cannot do so now. */
-    public CompletableFuture<Void> handOver(long stopTimeoutMillis) {
-        loop.tryExecute(() -> placement.leave(stopTimeoutMillis));
+    /**
+     * Stops all instances, each with its own stop timeout. The future completes when other nodes have taken over, or
+     * cannot do so now.
+     *
+     * @param isNodeStopping whether the node leaves the ring next. Call {@link #setNeededForQuorum} after this method
+     */
+    public CompletableFuture<Void> handOver(boolean isNodeStopping) {
+        loop.tryExecute(() -> placement.leave(isNodeStopping));
         return handedOver;
+    }
+
+    public void setNeededForQuorum(boolean isNeeded) {
+        loop.tryExecute(() -> placement.setNeededForQuorum(isNeeded));
     }
 
     /** Kills the remaining instances and leaves the group. */
@@ -217,6 +231,10 @@ public final class PlacementService {
             }
             if (placement.isHandedOver()) {
                 handedOver.complete(null);
+            } else if (!placement.hasStoppedInstances()) {
+                successorTimeout.cancel();
+            } else if (!successorTimeout.isRunning()) {
+                successorTimeout.start(SUCCESSOR_TIMEOUT_NANOS);
             }
         }
     }

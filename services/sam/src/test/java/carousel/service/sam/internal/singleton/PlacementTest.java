@@ -376,6 +376,33 @@ class PlacementTest {
     }
 
     @Test
+    void stoppingNodeLetsNoSuccessorStartThatNeedsItsVote() {
+        start(3);
+        Placement leaving = cluster.node(1).placement();
+        leaving.leave(true);
+        cluster.node(1).exit("db", READY);
+        exit(1, READY);
+        assertOwners();
+        assertTrue(leaving.isHandedOver());
+        leaving.setNeededForQuorum(false);
+        cluster.advance(500);
+        assertOwners(2);
+    }
+
+    @Test
+    void stoppingNodeKeepsItsVoteForAnOwnerThatIsAlsoStopping() {
+        start(3);
+        cluster.node(1).placement().leave(true);
+        cluster.node(2).placement().leave(true);
+        cluster.advance(200);
+        assertOwners(1);
+        assertFalse(cluster.node(2).placement().isHandedOver());
+        cluster.node(1).exit("db", READY);
+        exit(1, READY);
+        assertTrue(cluster.node(2).placement().isHandedOver());
+    }
+
+    @Test
     void crashLoopVisitsAllNodesInTurn() {
         start(3);
         for (int turn = 0; turn < 6; turn++) {

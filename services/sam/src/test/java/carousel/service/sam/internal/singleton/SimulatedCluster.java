@@ -411,7 +411,7 @@ final class SimulatedCluster {
 
         /** Hands the singletons over, as at a clean stop. */
         void handOver() {
-            placement().leave(5000);
+            placement().leave(false);
             for (int waitedMillis = 0; waitedMillis < 6000 && !placement().isHandedOver(); waitedMillis += 10) {
                 advance(10);
             }
@@ -521,7 +521,7 @@ final class SimulatedCluster {
             if (timeoutMillis <= InstanceLease.STOP_MILLIS) {
                 Objects.requireNonNull(permits.get(name)).lease().stopRenewing();
             }
-            if (timeoutMillis == Placement.PLANNED_STOP_MILLIS) {
+            if (timeoutMillis == Placement.PLANNED_STOP_MILLIS && !reason.endsWith(" is stopping")) {
                 oracle.stopping(name);
                 if (!node.stops) {
                     return;
