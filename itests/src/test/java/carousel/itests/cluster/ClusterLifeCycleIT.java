@@ -70,7 +70,7 @@ class ClusterLifeCycleIT {
         cluster.awaitAgreement(1);
         assertContains(cluster.run(1, "status --json"), "\"joining\"");
         cluster.start(2);
-        assertContains(cluster.run(2, "status --wait"), "corosync-qnetd");
+        assertContains(cluster.run(2, "status --wait"), "add a witness");
         assertContains(cluster.setUp(3, joins.get(0)).errors(), "already been used");
         assertFalse(Files.exists(cluster.configuration(3)));
         cluster.join(3, joins.get(1));

@@ -7,8 +7,11 @@ import carousel.api.knet.KnetSettings;
 import carousel.api.totem.TotemSettings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 
 /**
  * A validated corosync.conf. Instances can be shared between threads; do not modify their collections.
@@ -127,6 +130,30 @@ public record ClusterConfiguration(
     /** Returns this node's entry in the nodelist. */
     public NodeConfiguration local() {
         return nodes.get(localPosition);
+    }
+
+    /** Returns the ids of the nodes that only vote and relay, because their entry has {@code witness: yes}. */
+    public Set<Integer> witnessIds() {
+        Set<Integer> ids = new TreeSet<>(Integer::compareUnsigned);
+        for (Map.Entry<String, String> key : keys.entrySet()) {
+            String name = key.getKey();
+            if (name.startsWith("nodelist.node.")
+                    && name.endsWith(".witness")
+                    && key.getValue().equals("yes")
+                    && map.get(name.substring(0, name.lastIndexOf('.')) + ".nodeid")
+                            instanceof CmapValue.IntegerValue id) {
+                ids.add((int) id.number());
+            }
+        }
+        return ids;
+    }
+
+    /**
+     * Returns whether this node is a witness. Its {@link #keys} and {@link #map} then lack the sections {@code sam},
+     * {@code maglev}, {@code nozzle} and {@code resources}.
+     */
+    public boolean isWitness() {
+        return witnessIds().contains(totem.nodeId());
     }
 
     /** Returns a copy with another nodelist, in which this node must have the same position. */

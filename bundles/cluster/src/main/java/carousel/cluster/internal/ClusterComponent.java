@@ -10,6 +10,7 @@ import carousel.cluster.internal.net.AdmissionRequest;
 import carousel.cluster.internal.net.JoinClient;
 import carousel.cluster.internal.net.JoinToken;
 import carousel.cluster.internal.protocol.Edits;
+import carousel.cluster.internal.protocol.WitnessRules;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ClusterMember;
@@ -158,7 +159,9 @@ public final class ClusterComponent implements QuorumListener {
         Revision revision = Revision.first(
                 text, key, new ClusterMember(nodeId, identity.fingerprint(), ClusterMember.Role.VOTER), port);
         revision = revision.with(Origin.now(revision.name(nodeId), user, "adopt"));
-        if (token != null) {
+        if (token == null) {
+            WitnessRules.requireServer(revision, nodeId);
+        } else {
             try (JoinClient client = new JoinClient(address, port, token, identity)) {
                 revision = client.request(
                                 AdmissionRequest.Kind.ADOPT,

@@ -46,7 +46,9 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
         try {
             String action = request.kind() == AdmissionRequest.Kind.ADOPT
                     ? "adopt "
-                    : request.kind().isReplacement() ? "join --replace " : "join ";
+                    : request.kind().isReplacement()
+                            ? "join --replace "
+                            : request.kind().isWitness() ? "join --witness " : "join ";
             Change change = Change.of(
                     base -> edit(base, request, fingerprint),
                     ChangeOptions.NONE,
@@ -77,13 +79,16 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
         List<String> addresses = List.of(request.addresses().split(",", -1));
         return switch (request.kind()) {
             case ADOPT -> Edits.adopt(base, request.name(), request.filesDigest(), fingerprint);
-            case PREVIEW, JOIN ->
-                Edits.join(
-                        base,
+            case PREVIEW, JOIN, PREVIEW_WITNESS, JOIN_WITNESS ->
+                Edits.withRole(
+                        Edits.join(
+                                base,
+                                request.name(),
+                                addresses,
+                                fingerprint,
+                                host.ring().members()),
                         request.name(),
-                        addresses,
-                        fingerprint,
-                        host.ring().members());
+                        request.kind().isWitness());
             case PREVIEW_REPLACE, REPLACE ->
                 Edits.replace(
                         base,

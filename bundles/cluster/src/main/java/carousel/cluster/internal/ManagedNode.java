@@ -1,5 +1,6 @@
 package carousel.cluster.internal;
 
+import carousel.cluster.internal.protocol.WitnessRules;
 import carousel.cluster.internal.net.AdmissionRequest;
 import carousel.cluster.internal.net.JoinToken;
 import carousel.cluster.internal.net.LocalAddresses;
@@ -119,7 +120,15 @@ public final class ManagedNode implements AutoCloseable {
     /** Schedules a comparison with the other members. A node that missed a key change notices only that they left. */
     void ringChanged() {
         retryMillis.set(MIN_RETRY_MILLIS);
-        recovery.within(participant.isVoter() ? GRACE_MILLIS : 0);
+        recovery.within(participant.isVoter() && waitingWitnesses().isEmpty() ? GRACE_MILLIS : 0);
+    }
+
+    /** Returns the witnesses that wait for a server to request their vote. */
+    private List<Integer> waitingWitnesses() {
+        Revision current = participant.committed();
+        return current.witnessIds().stream()
+                .filter(id -> current.member(id).filter(member -> !member.isVoter()).isPresent())
+                .toList();
     }
 
     private void serveMember(TlsConnection connection, Runnable authenticated) throws IOException {
@@ -197,6 +206,7 @@ public final class ManagedNode implements AutoCloseable {
             MemberReplies status = coordinator.recover();
             Revision current = participant.committed();
             isSettled = participant.isVoter()
+                    && waitingWitnesses().isEmpty()
                     && participant.state().vote().accepted() == null
                     && status.where(reply -> !reply.isUpToDate(current)).isEmpty();
             boolean isAlone = current.voterIds().stream().anyMatch(id -> id != participant.nodeId())
@@ -265,7 +275,13 @@ public final class ManagedNode implements AutoCloseable {
         listenerProblems = problems;
     }
 
+    /** Throws on a witness. This only gives the user a clear message, because the other nodes enforce the rule. */
+    public void requireServer() throws ClusterException {
+        WitnessRules.requireServer(participant.committed(), participant.nodeId());
+    }
+
     public JoinToken issueToken(Duration lifetime) throws ClusterException {
+        requireServer();
         JoinToken token = tokens.issue(identity.fingerprint(), lifetime);
         updateListeners();
         return token;

@@ -67,6 +67,38 @@ class ReloadTest {
                 .toList();
     }
 
+    private static String withWitness(String here, String other) {
+        return totem()
+                + nodelist(
+                        node(HOST, 1, "ring0_addr: 10.0.0.1", "witness: " + here),
+                        node("b", 2, "ring0_addr: 10.0.0.2", "witness: " + other))
+                + "sam {\napplication {\nname: db\n}\n}\nmaglev {\nhook: /bin/true\n}\nresources {\nwatchdog_device: /dev/watchdog\n}\n";
+    }
+
+    @Test
+    void onlyAWitnessDropsTheSectionsOfTheServices() throws Exception {
+        ClusterConfiguration witness =
+                change(withWitness("Yes", "no"), withWitness("TRUE", "no")).next();
+        ClusterConfiguration server =
+                change(withWitness("no", "no"), withWitness("off", "1")).next();
+        assertEquals(Set.of(1), witness.witnessIds());
+        assertEquals(Set.of(2), server.witnessIds());
+        for (String key : List.of("sam.application.0.name", "maglev.hook", "resources.watchdog_device")) {
+            assertFalse(witness.keys().containsKey(key) || witness.map().containsKey(key), key);
+            assertTrue(server.keys().containsKey(key), key);
+        }
+    }
+
+    @Test
+    void rejectsAnInvalidRoleAndAChangeOfTheOwnOne() {
+        assertTrue(errors(withWitness("no", "no"), withWitness("no", "maybe"))
+                .toString()
+                .contains("witness of node b is \"maybe\""));
+        assertTrue(errors(withWitness("no", "no"), withWitness("yes", "no"))
+                .toString()
+                .contains("Stop the node"));
+    }
+
     private static List<String> links(ReloadPlan change) {
         return change.links().stream()
                 .map(link -> link.kind() + " node " + link.nodeId() + " link " + link.linkNumber())

@@ -1,18 +1,25 @@
 package carousel.tls;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
+import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -27,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 public final class NodeIdentity {
     private static final String VERSION = "TLSv1.3";
     private static final int FINGERPRINT_BYTES = 20;
+    private static final String SIGNATURE_ALGORITHM = "SHA256withECDSA";
+
+    /** Precedes each signed message, so that a signature is of no use in a TLS handshake, or the reverse. */
+    private static final String SIGNATURE_CONTEXT = "Carousel node signature\n";
 
     private final Credentials credentials;
     private final String fingerprint;
@@ -94,6 +105,44 @@ public final class NodeIdentity {
             return fingerprintOf(socket.getSession().getPeerCertificates()[0].getPublicKey());
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
+        }
+    }
+
+    /** Returns the public key and a signature of the message. */
+    public byte[] sign(byte[] message) {
+        try {
+            Signature algorithm = Signature.getInstance(SIGNATURE_ALGORITHM);
+            algorithm.initSign(credentials.key());
+            algorithm.update(SIGNATURE_CONTEXT.getBytes(US_ASCII));
+            algorithm.update(message);
+            byte[] signature = algorithm.sign();
+            byte[] key = credentials.certificate().getPublicKey().getEncoded();
+            return ByteBuffer.allocate(Short.BYTES + key.length + signature.length)
+                    .putShort((short) key.length)
+                    .put(key)
+                    .put(signature)
+                    .array();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("The JDK cannot sign with the node's TLS key: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the fingerprint of the key that {@link #sign signed} the message, or nothing for any other input. */
+    public static Optional<String> signerOf(byte[] message, byte[] signature) {
+        try {
+            ByteBuffer in = ByteBuffer.wrap(signature);
+            byte[] encodedKey = new byte[Short.toUnsignedInt(in.getShort())];
+            in.get(encodedKey);
+            PublicKey key = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encodedKey));
+            Signature algorithm = Signature.getInstance(SIGNATURE_ALGORITHM);
+            algorithm.initVerify(key);
+            algorithm.update(SIGNATURE_CONTEXT.getBytes(US_ASCII));
+            algorithm.update(message);
+            return algorithm.verify(signature, in.position(), in.remaining())
+                    ? Optional.of(fingerprintOf(key))
+                    : Optional.empty();
+        } catch (GeneralSecurityException | BufferUnderflowException e) {
+            return Optional.empty();
         }
     }
 

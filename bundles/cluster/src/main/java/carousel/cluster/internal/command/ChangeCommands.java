@@ -47,6 +47,7 @@ final class ChangeCommands {
         line = context.line();
         caller = context.caller();
         node = context.component().node();
+        node.requireServer();
         edits = context.historyEdits();
         options = new ChangeOptions(line.has("--dry-run"), line.has("--force"), line.has("--overwrite"));
     }

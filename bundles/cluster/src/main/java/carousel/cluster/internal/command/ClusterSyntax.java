@@ -17,7 +17,7 @@ final class ClusterSyntax {
             Usage:
               cluster init [--cluster-name NAME] [--tokens COUNT]
                   Create an encrypted one-node cluster on this machine, and print join commands.
-              cluster join ADDRESS TOKEN [--replace] [--json]
+              cluster join ADDRESS TOKEN [--witness] [--replace] [--json]
                   Add this machine to a cluster. With the TOKEN "-", read it from standard input.
               cluster token [--revoke] [--replace] [--json]
                   Print a new join command.
@@ -70,6 +70,7 @@ final class ClusterSyntax {
               --no-start                Setup: do not enable and start corosync.service.
               --port PORT               Setup, adopt: use this TCP port and the next (default: 5420).
               --ttl SECONDS             init, restore, token: let tokens expire after this time (default: 900).
+              --witness                 Join as a node that only votes and relays, and cannot make changes.
               --replace                 Take the place of the stopped node of this name, with its id and address.
               --revoke                  Invalidate all tokens of this node instead.
               --wait                    Wait up to 60 s until all running nodes are current, or fail.

@@ -114,6 +114,7 @@ public final class SetupProgram {
                     .with("config_version", revision.text().version())
                     .with("node", revision.name(nodeId))
                     .with("id", nodeId)
+                    .with("witness", revision.isWitness(nodeId))
                     .with("started", startsService)
                     .with("commands", commands)
                     .with("messages", messages)
@@ -273,6 +274,9 @@ public final class SetupProgram {
                     new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine(), "");
         }
         boolean replaces = line.has("--replace");
+        boolean isWitness = line.has("--witness");
+        Kind previewKind = replaces ? Kind.PREVIEW_REPLACE : isWitness ? Kind.PREVIEW_WITNESS : Kind.PREVIEW;
+        Kind kind = replaces ? Kind.REPLACE : isWitness ? Kind.JOIN_WITNESS : Kind.JOIN;
         List<String> addresses = givenAddresses();
         AdmissionReply reply;
         try (JoinClient client = new JoinClient(
@@ -280,21 +284,27 @@ public final class SetupProgram {
             if (addresses.isEmpty() && !replaces) {
                 addresses = List.of(client.localAddress());
             }
-            Revision preview = client.request(replaces ? Kind.PREVIEW_REPLACE : Kind.PREVIEW, name, addresses, "", user)
-                    .granted();
+            Revision preview =
+                    client.request(previewKind, name, addresses, "", user).granted();
             ListedNode listed = ListedNode.named(preview.text(), name);
+            if (isWitness && !listed.isWitness()) {
+                throw new ClusterException(listed.name()
+                        + " is not a witness, and a replacement keeps the role. Run \"carousel cluster remove "
+                        + listed.name() + "\" on a server, and join without --replace.");
+            }
             if (replaces && !hasAddresses(listed)) {
                 throw new ClusterException(Edits.otherAddress(listed));
             }
             addresses = List.copyOf(listed.addresses().values());
             checkUsable(preview, listed.name(), addresses);
-            reply = client.request(replaces ? Kind.REPLACE : Kind.JOIN, name, addresses, "", user);
+            reply = client.request(kind, name, addresses, "", user);
         }
         Revision revision = reply.granted();
         ListedNode node = ListedNode.named(revision.text(), name);
         List<String> notices = write(revision, node.id(), reply.isPrivate());
         print((replaces ? "Rejoined" : "Joined") + " cluster \""
-                + revision.text().clusterName() + "\" as node " + node.name() + " (id " + node.id() + ") at "
+                + revision.text().clusterName() + "\" as " + (node.isWitness() ? "witness " : "node ") + node.name()
+                + " (id " + node.id() + ") at "
                 + String.join(", ", addresses) + ".");
         notices.forEach(this::print);
         if (replaces) {

@@ -26,10 +26,17 @@ public record AdmissionRequest(Kind kind, Bytes secret, String name, String addr
         ADOPT,
         /** Like {@link #PREVIEW}, for a replacement. Release 0.3.0 knows neither this kind nor the next. */
         PREVIEW_REPLACE,
-        REPLACE;
+        REPLACE,
+        /** Like {@link #PREVIEW}, for a witness. Release 0.4.0 knows neither this kind nor the next. */
+        PREVIEW_WITNESS,
+        JOIN_WITNESS;
 
         public boolean isPreview() {
-            return this == PREVIEW || this == PREVIEW_REPLACE;
+            return this == PREVIEW || this == PREVIEW_REPLACE || this == PREVIEW_WITNESS;
+        }
+
+        public boolean isWitness() {
+            return this == PREVIEW_WITNESS || this == JOIN_WITNESS;
         }
 
         public boolean isReplacement() {

@@ -1,5 +1,7 @@
 package carousel.cluster.internal.net;
 
+import java.util.Optional;
+import carousel.cluster.internal.store.Bytes;
 import carousel.api.process.ThreadPools;
 import carousel.cluster.internal.protocol.MemberReplies;
 import carousel.cluster.internal.protocol.MemberReply;
@@ -50,6 +52,16 @@ public final class TlsNetwork implements Network, AutoCloseable {
         SortedMap<Integer, MemberReply> replies = new TreeMap<>();
         calls.forEach((id, call) -> replies.put(id, call.join()));
         return new MemberReplies(revision, replies);
+    }
+
+    @Override
+    public Bytes sign(Bytes message) {
+        return new Bytes(identity.sign(message.array()));
+    }
+
+    @Override
+    public Optional<String> signerOf(Bytes message, Bytes signature) {
+        return NodeIdentity.signerOf(message.array(), signature.array());
     }
 
     private CompletableFuture<MemberReply> start(Revision revision, ClusterMember member, MemberRequest request) {

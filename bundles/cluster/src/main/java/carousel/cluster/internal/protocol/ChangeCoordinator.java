@@ -7,6 +7,7 @@ import carousel.cluster.internal.store.Origin;
 import carousel.cluster.internal.store.Revision;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -34,29 +35,55 @@ public final class ChangeCoordinator {
     }
 
     /**
-     * Catches up with the other members, finishes an interrupted change, and requests this node's vote after a join.
+     * Catches up with the other members, finishes an interrupted change, and requests a new member's vote.
      *
      * @return the members' status before the last two steps
      */
     public MemberReplies recover() throws ClusterException {
         MemberReplies status = agreement.synchronise();
         Revision base = status.revision();
+        if (base.isWitness(local.nodeId())) {
+            return status;
+        }
         Revision pending = local.state().vote().accepted();
+        OptionalInt newcomer = newcomer(status);
         if (pending != null && pending.sequence() == base.sequence() + 1) {
             finish(status, agreement.decide(status, pending, false));
-        } else if (!local.isVoter()
+        } else if (newcomer.isPresent()
                 && base.voterIds().stream()
                                 .filter(host.ring().members()::contains)
                                 .count()
                         >= RevisionAgreement.majority(base)) {
             Change promotion = Change.of(
-                    current -> Edits.promote(current, local.nodeId()),
+                    current -> current.member(newcomer.getAsInt()).isEmpty()
+                            ? current
+                            : Edits.promote(current, newcomer.getAsInt()),
                     ChangeOptions.NONE,
                     "(automatic)",
                     "finish joining");
             change(promotion, line -> {}, line -> {});
         }
         return status;
+    }
+
+    /** Returns the member whose vote this node requests: its own, or that of a witness if it is the first server. */
+    private OptionalInt newcomer(MemberReplies status) {
+        if (!local.isVoter()) {
+            return OptionalInt.of(local.nodeId());
+        }
+        Revision base = status.revision();
+        List<Integer> witnesses = base.witnessIds();
+        List<Integer> waiting = status.succeeded().stream()
+                .filter(id -> witnesses.contains(id) && !base.voterIds().contains(id))
+                .toList();
+        boolean isFirstServer = base.voterIds().stream()
+                .noneMatch(id -> id < local.nodeId()
+                        && !witnesses.contains(id)
+                        && status.succeeded().contains(id));
+        return waiting.stream()
+                .filter(id -> isFirstServer && host.ring().members().contains(id))
+                .mapToInt(Integer::intValue)
+                .findFirst();
     }
 
     /** Fetches the earlier revisions that this node has missed from the members in a result of {@link #recover}. */
@@ -106,6 +133,7 @@ public final class ChangeCoordinator {
      */
     public ChangeResult change(Change change, Consumer<String> preview, Consumer<String> output)
             throws ClusterException {
+        WitnessRules.requireServer(local.committed(), local.nodeId());
         ChangeOptions options = change.options();
         MemberReplies status = agreement.synchronise();
         Revision base = status.revision();
@@ -143,7 +171,7 @@ public final class ChangeCoordinator {
             throw new ClusterException(
                     "Another change was in progress and was applied first. This one was not applied; try again.");
         }
-        rollOut(preflight, output);
+        rollOut(preflight, decided, output);
         return new ChangeResult(ChangeResult.State.APPLIED, base, next, effects);
     }
 
@@ -176,15 +204,24 @@ public final class ChangeCoordinator {
         return replies;
     }
 
-    private void rollOut(Preflight change, Consumer<String> output) throws ClusterException {
+    /** @param next the decided revision, with its signature */
+    private void rollOut(Preflight change, Revision next, Consumer<String> output) throws ClusterException {
         Revision base = change.status().revision();
-        Revision next = change.next();
         // A removed node may already have stopped, and a promotion would only be attempted again.
         boolean isReversible = change.removed().isEmpty() && next.voterIds().equals(base.voterIds());
         MemberReplies replies = agreement.send(MemberRequest.Kind.COMMIT, next, change.participants());
         replies.messages(replies.succeeded()).forEach(output);
         if (!replies.succeeded().isEmpty() && (replies.rejected().isEmpty() || !isReversible)) {
             retire(change, output);
+            // A promoted witness reloads first, so that its vote is counted before the others expect it.
+            List<Integer> promoted = next.witnessIds().stream()
+                    .filter(id ->
+                            next.voterIds().contains(id) && !base.voterIds().contains(id))
+                    .filter(replies.succeeded()::contains)
+                    .toList();
+            if (!promoted.isEmpty()) {
+                agreement.send(MemberRequest.Kind.ACTIVATE, next, promoted);
+            }
             replies = activate(replies);
         }
         if (!replies.rejected().isEmpty() && isReversible) {

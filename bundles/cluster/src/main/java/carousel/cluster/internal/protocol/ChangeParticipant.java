@@ -109,6 +109,9 @@ public final class ChangeParticipant {
         if (isRetired || !committed().trusts(fingerprint)) {
             throw new ClusterException(CONCURRENT_CHANGE);
         }
+        if (!committed().isServer(fingerprint) && !isLocal(fingerprint)) {
+            throw new ClusterException("It accepts no change from a witness.");
+        }
         List<String> warnings = new ArrayList<>();
         Findings findings = Findings.NONE;
         switch (request.kind()) {
@@ -128,6 +131,13 @@ public final class ChangeParticipant {
                 request.kind() == MemberRequest.Kind.PREPARE ? state.vote().accepted() : null;
         return new MemberReply(
                 MemberReply.Result.OK, String.join("\n", warnings), progress(state), accepted, findings, false);
+    }
+
+    private boolean isLocal(String fingerprint) {
+        return committed()
+                .member(nodeId())
+                .filter(self -> self.fingerprint().equals(fingerprint))
+                .isPresent();
     }
 
     private MemberReply.Progress progress(MemberState snapshot) {
@@ -167,9 +177,11 @@ public final class ChangeParticipant {
                         || store.currentText()
                                 .filter(text -> NodeStore.isSameFile(text, next.text()))
                                 .isEmpty())) {
-            edits.add(store.configuration()
-                    + " was edited by hand or by another tool. To keep the edit, run \"carousel cluster apply "
-                    + store.configuration() + "\" on that node. To discard it, make a change with --overwrite.");
+            edits.add(store.configuration() + " was edited by hand or by another tool. "
+                    + (snapshot.committed().isWitness(nodeId())
+                            ? "A witness cannot apply its edits. To discard them, make a change with --overwrite on a server."
+                            : "To keep the edit, run \"carousel cluster apply " + store.configuration()
+                                    + "\" on that node. To discard it, make a change with --overwrite."));
         }
         if (store.isKeyEdited(snapshot)
                 && (next == null || next.key().equals(snapshot.committed().key()))) {

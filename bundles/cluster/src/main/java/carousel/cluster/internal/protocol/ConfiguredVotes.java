@@ -69,8 +69,9 @@ public record ConfiguredVotes(long expected, long needed, long present, int spar
                 : "A cluster of two nodes needs both for quorum, because neither can tell a crash "
                         + "from a network failure.\n";
         return Optional.of(risk + """
-                To survive a failure safely, join a third node, or add Corosync's quorum device: run corosync-qnetd on
-                a third machine, add a section quorum.device with "carousel cluster apply", and start corosync-qdevice
-                on both nodes. See "Two nodes" in docs/operating/cluster.md.""");
+                To survive a failure safely, add a witness: run the command from "carousel cluster token" with --witness
+                on a small third machine. It only votes and relays, but needs 160 MB of memory, a network without NAT,
+                and the cluster key. A singleton then fails over in about 7 s, compared with 48 s with Corosync's quorum
+                device. See "Two nodes" in docs/operating/cluster.md.""");
     }
 }

@@ -81,6 +81,18 @@ public final class Edits {
         return base.with(new ClusterMember(node.id(), fingerprint, roleWithoutVote(base, node.id())));
     }
 
+    /** Makes a witness of a node that has just been {@link #join added}, or a server if {@code isWitness} is false. */
+    public static Revision withRole(Revision joined, String name, boolean isWitness) throws ClusterException {
+        ListedNode node = ListedNode.named(joined.text(), name);
+        if (node.isWitness() == isWitness) {
+            return joined;
+        }
+        return joined.with(
+                isWitness
+                        ? joined.text().with(node.section(), "witness", "yes")
+                        : joined.text().without(List.of(node.section()), "witness"));
+    }
+
     static String stillRunning(String name) {
         return "Cannot replace " + name + ", because it is still running or in the ring. Power off the old machine, and"
                 + " wait until \"carousel status\" no longer lists it.";
@@ -321,6 +333,7 @@ public final class Edits {
         }
         ClusterMember founder =
                 new ClusterMember(ListedNode.named(text, name).id(), fingerprint, ClusterMember.Role.VOTER);
+        WitnessRules.requireServer(saved, founder.id());
         return new Revision(
                 saved.sequence() + 1,
                 0,

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param text the reason for a failure; otherwise warnings, one per line
  * @param isOlder whether the receiver runs release 0.3.0, which sends no findings and keeps no history
+ * @param knowsWitnesses whether the receiver runs release 0.5.0 or later, and so rejects the changes of a witness
  */
 public record MemberReply(
         Result result,
@@ -20,7 +21,9 @@ public record MemberReply(
         Progress progress,
         @Nullable Revision revision,
         Findings findings,
-        boolean isOlder) implements ClusterCodec.Writer {
+        boolean isOlder,
+        boolean knowsWitnesses)
+        implements ClusterCodec.Writer {
     public enum Result {
         OK,
         REJECTED,
@@ -41,6 +44,16 @@ public record MemberReply(
 
     public MemberReply(Result result, String text, Progress progress, @Nullable Revision revision) {
         this(result, text, progress, revision, Findings.NONE, false);
+    }
+
+    public MemberReply(
+            Result result,
+            String text,
+            Progress progress,
+            @Nullable Revision revision,
+            Findings findings,
+            boolean isOlder) {
+        this(result, text, progress, revision, findings, isOlder, !isOlder);
     }
 
     public static MemberReply unreachable(String reason) {
@@ -83,6 +96,9 @@ public record MemberReply(
             findings.write(out);
             Revision.writeOrigin(out, revision);
         }
+        if (knowsWitnesses) {
+            Revision.writeSignature(out, revision);
+        }
     }
 
     public static MemberReply read(DataInputStream in) throws IOException {
@@ -93,6 +109,9 @@ public record MemberReply(
         Revision revision = ClusterCodec.readOptional(in, Revision::read);
         boolean isOlder = !ClusterCodec.hasExtension(in);
         Findings findings = isOlder ? Findings.NONE : Findings.read(in);
-        return new MemberReply(result, text, progress, Revision.readOrigin(in, revision), findings, isOlder);
+        revision = Revision.readOrigin(in, revision);
+        boolean knowsWitnesses = ClusterCodec.hasExtension(in);
+        return new MemberReply(
+                result, text, progress, Revision.readSignature(in, revision), findings, isOlder, knowsWitnesses);
     }
 }

@@ -58,6 +58,7 @@ public record MemberRequest(
         out.writeBoolean(options.isForced());
         out.writeBoolean(options.overwrites());
         Revision.writeOrigin(out, revision);
+        Revision.writeSignature(out, revision);
     }
 
     public static MemberRequest read(DataInputStream in) throws IOException {
@@ -66,6 +67,7 @@ public record MemberRequest(
         long ballot = in.readLong();
         Revision revision = ClusterCodec.readOptional(in, Revision::read);
         ChangeOptions options = new ChangeOptions(false, in.readBoolean(), in.readBoolean());
-        return new MemberRequest(kind, sequence, ballot, Revision.readOrigin(in, revision), options);
+        return new MemberRequest(
+                kind, sequence, ballot, Revision.readSignature(in, Revision.readOrigin(in, revision)), options);
     }
 }

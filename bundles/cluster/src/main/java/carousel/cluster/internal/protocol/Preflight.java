@@ -69,6 +69,7 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
         if (!next.text().equals(base().text())) {
             checkRingTakesPart();
         }
+        WitnessRules.checkNewWitnesses(status, next);
         List<Integer> conflicting = status.where(reply -> reply.conflictsWith(base())).stream()
                 .filter(participants()::contains)
                 .toList();
@@ -120,10 +121,10 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
                             + OtherManagers.MANUAL_STEPS);
         }
         // A node without a vote may be removed although it cannot be reached, because a firewall may have stopped its
-        // join.
+        // join. A witness must not be able to prevent its removal.
         List<Integer> silent = status.failed().stream()
                 .filter(ring.members()::contains)
-                .filter(id -> !removed().contains(id) || base().node(id).votes() > 0)
+                .filter(id -> !removed().contains(id) || (base().node(id).votes() > 0 && !base().isWitness(id)))
                 .toList();
         if (!silent.isEmpty()) {
             throw new ClusterException(

@@ -31,8 +31,7 @@ final class RevisionAgreement {
     private MemberReplies fetch() throws ClusterException {
         while (true) {
             Revision own = local.committed();
-            MemberReplies replies =
-                    network.call(own, own.memberIds(), MemberRequest.of(MemberRequest.Kind.STATUS, own));
+            MemberReplies replies = send(MemberRequest.Kind.STATUS, own, own.memberIds());
             if (!replies.where(reply -> reply.result() == MemberReply.Result.UNKNOWN_SENDER
                             && reply.progress().sequence() >= own.sequence())
                     .isEmpty()) {
@@ -56,7 +55,10 @@ final class RevisionAgreement {
     MemberReplies synchronise() throws ClusterException {
         MemberReplies status = fetch();
         Revision newest = status.revision();
-        List<Integer> outdated = status.where(reply -> reply.isOk() && !reply.isUpToDate(newest));
+        // The others reject the requests of a witness, and fetch its revision themselves.
+        List<Integer> outdated = status.where(reply -> reply.isOk() && !reply.isUpToDate(newest)).stream()
+                .filter(id -> id == local.nodeId() || !newest.isWitness(local.nodeId()))
+                .toList();
         if (outdated.isEmpty()) {
             return status;
         }
@@ -77,7 +79,10 @@ final class RevisionAgreement {
         history.add(newest); // The commit may have failed to.
         long oldest = RevisionHistory.oldestSequence(newest);
         for (int peer : status.where(reply -> reply.isOk() && !reply.isOlder() && !reply.conflictsWith(newest))) {
-            for (long wanted = newest.sequence() - 1; wanted >= oldest && peer != local.nodeId(); wanted--) {
+            if (peer == local.nodeId() || newest.isWitness(peer)) {
+                continue; // A history has no signatures, and a rollback would apply its content.
+            }
+            for (long wanted = newest.sequence() - 1; wanted >= oldest; wanted--) {
                 if (history.entry(wanted).isPresent()) {
                     continue;
                 }
@@ -98,10 +103,27 @@ final class RevisionAgreement {
 
     /** Sends a request about a decided revision to those of the nodes that are its members. */
     MemberReplies send(MemberRequest.Kind kind, Revision revision, Collection<Integer> nodeIds) {
-        return network.call(
+        return call(
                 revision,
                 revision.memberIds().stream().filter(nodeIds::contains).toList(),
                 MemberRequest.of(kind, revision));
+    }
+
+    private MemberReplies call(Revision revision, List<Integer> nodeIds, MemberRequest request) {
+        return WitnessRules.screen(network.call(revision, nodeIds, request), local.nodeId(), network);
+    }
+
+    /** Lets the servers store a proposal first, because a witness could not finish one that only it holds. */
+    private MemberReplies accept(Revision base, List<Integer> voters, long ballot, Revision value) {
+        MemberRequest request =
+                new MemberRequest(MemberRequest.Kind.ACCEPT, base.sequence(), ballot, value, ChangeOptions.NONE);
+        List<Integer> witnesses =
+                voters.stream().filter(base.witnessIds()::contains).toList();
+        MemberReplies servers =
+                call(base, voters.stream().filter(id -> !witnesses.contains(id)).toList(), request);
+        return witnesses.isEmpty() || servers.succeeded().isEmpty()
+                ? servers
+                : servers.updatedBy(call(base, witnesses, request));
     }
 
     static int majority(Revision revision) {
@@ -121,22 +143,19 @@ final class RevisionAgreement {
                 .voterIds().stream().filter(status.succeeded()::contains).toList();
         int needed = isForced ? proposal.voterIds().size() : majority(base);
         boolean isForcedRemoval = isForced && !proposal.nodeIds().containsAll(base.nodeIds());
+        Revision signed = WitnessRules.sign(base, proposal, network);
         boolean isProposed = false;
         MemberReplies last = status;
         for (int attempt = 0; attempt < MAX_BALLOTS; attempt++) {
             long ballot = nextBallot(last);
-            last = network.call(
+            last = call(
                     base,
                     voters,
                     new MemberRequest(MemberRequest.Kind.PREPARE, base.sequence(), ballot, null, ChangeOptions.NONE));
             if (last.succeeded().size() >= needed) {
-                Revision value = isForcedRemoval ? proposal : lastAccepted(last).orElse(proposal);
+                Revision value = isForcedRemoval ? signed : lastAccepted(last).orElse(signed);
                 isProposed |= value.equals(proposal);
-                last = network.call(
-                        base,
-                        voters,
-                        new MemberRequest(
-                                MemberRequest.Kind.ACCEPT, base.sequence(), ballot, value, ChangeOptions.NONE));
+                last = accept(base, voters, ballot, value);
                 if (last.succeeded().size() >= needed) {
                     return value;
                 }
@@ -167,7 +186,7 @@ final class RevisionAgreement {
 
     private static Optional<Revision> lastAccepted(MemberReplies promises) {
         return promises.byNode().values().stream()
-                .filter(MemberReply::isOk)
+                .filter(reply -> reply.isOk() && reply.revision() != null)
                 .max(Comparator.comparingLong(reply -> reply.progress().acceptedBallot()))
                 .map(MemberReply::revision);
     }

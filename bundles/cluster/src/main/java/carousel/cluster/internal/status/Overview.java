@@ -37,7 +37,7 @@ record Overview(
             "The state of the services is unknown, because this node is starting, is stopping or does not respond.",
             "Try again. If this lasts, read the node's log.");
 
-    record NodeRow(int id, String name, List<String> addresses, long votes, boolean isInRing) {}
+    record NodeRow(int id, String name, List<String> addresses, long votes, boolean isInRing, boolean isWitness) {}
 
     /** The quorum provider's decision. The numbers are 0 without votequorum. */
     record Votes(boolean isQuorate, long present, long expected, long needed) {}

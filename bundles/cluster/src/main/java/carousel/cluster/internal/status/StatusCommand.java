@@ -119,7 +119,8 @@ public final class StatusCommand {
                         node.name(),
                         List.copyOf(node.addresses().values()),
                         node.votes(),
-                        managed.ring().members().contains(node.id())))
+                        managed.ring().members().contains(node.id()),
+                        node.isWitness()))
                 .toList();
     }
 
@@ -132,7 +133,8 @@ public final class StatusCommand {
                     node.name(),
                     node.addresses().values().stream().map(AddressText::of).toList(),
                     ConfigText.number(Optional.ofNullable(votes), 1),
-                    members.contains(node.nodeId())));
+                    members.contains(node.nodeId()),
+                    configuration.witnessIds().contains(node.nodeId())));
         }
         return rows;
     }

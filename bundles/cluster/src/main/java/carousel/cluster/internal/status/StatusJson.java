@@ -82,7 +82,8 @@ final class StatusJson {
             json.with("state", managed.state(node.id()));
             managed.version(node.id()).ifPresent(version -> json.with("config_version", version));
         }
-        return json.with("standby", overview.maintenance().isStandby(node.id()))
+        return json.with("witness", node.isWitness())
+                .with("standby", overview.maintenance().isStandby(node.id()))
                 .with(
                         "links",
                         overview.linksTo(node.id()).stream()

@@ -86,7 +86,7 @@ final class StatusText {
                     node.name(),
                     String.join(",", node.addresses()),
                     node.votes(),
-                    (node.isInRing() ? "yes" : "no") + (overview.maintenance().isStandby(node.id()) ? ", standby" : ""),
+                    (node.isInRing() ? "yes" : "no") + (node.isWitness() ? ", witness" : "") + (overview.maintenance().isStandby(node.id()) ? ", standby" : ""),
                     links(node.id())));
             if (managed != null) {
                 row.add(managed.version(node.id()).map(String::valueOf).orElse("-"));
@@ -170,6 +170,9 @@ final class StatusText {
         List<String> modes = modes(overview.maintenance());
         if (!modes.isEmpty()) {
             lines.add("Maintenance: " + String.join("; ", modes) + ".");
+        }
+        if (overview.nodes().stream().anyMatch(node -> node.isWitness() && node.id() == overview.localId())) {
+            lines.add("This node is a witness. It lists the problems of the services, but only a server shows their state.");
         }
         ClusterStatus managed = overview.managed();
         if (managed == null) {

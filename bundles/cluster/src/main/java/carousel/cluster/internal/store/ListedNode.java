@@ -1,6 +1,7 @@
 package carousel.cluster.internal.store;
 
 import carousel.text.Printable;
+import carousel.text.value.Booleans;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -51,6 +52,11 @@ public record ListedNode(
 
     public static String addressKey(int link) {
         return "ring" + link + "_addr";
+    }
+
+    /** Returns whether the node only votes and relays. */
+    public boolean isWitness() {
+        return section.value("witness").flatMap(Booleans::parse).orElse(false);
     }
 
     /** Returns the address of the link with the lowest number. */

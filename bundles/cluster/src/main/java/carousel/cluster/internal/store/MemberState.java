@@ -57,6 +57,8 @@ public record MemberState(Local local, Revision committed, Vote vote, Installed 
         out.writeUTF(installed.keyDigest());
         Revision.writeOrigin(out, committed);
         Revision.writeOrigin(out, vote.accepted());
+        Revision.writeSignature(out, committed);
+        Revision.writeSignature(out, vote.accepted());
     }
 
     public static MemberState read(DataInputStream in) throws IOException {
@@ -64,10 +66,12 @@ public record MemberState(Local local, Revision committed, Vote vote, Installed 
         Revision committed = Revision.read(in);
         Vote vote = new Vote(in.readLong(), in.readLong(), ClusterCodec.readOptional(in, Revision::read));
         Installed installed = new Installed(in.readLong(), in.readUTF(), in.readUTF());
+        committed = committed.readOrigin(in);
+        Revision accepted = Revision.readOrigin(in, vote.accepted());
         return new MemberState(
                 local,
-                committed.readOrigin(in),
-                new Vote(vote.promised(), vote.acceptedBallot(), Revision.readOrigin(in, vote.accepted())),
+                committed.withSignature(Revision.readSignature(in)),
+                new Vote(vote.promised(), vote.acceptedBallot(), Revision.readSignature(in, accepted)),
                 installed);
     }
 }

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param port the TCP port on which members accept each other's requests
  * @param highestNodeId the highest id that a node has had, so that the id of a removed node is not reused
  * @param origin not part of the agreed state or of {@link #equals}, because nodes of release 0.3.0 drop it
+ * @param signature the proposer's signature of the agreed state, with which a witness can pass the revision on. It is
+ *     empty without a witness and after any edit, and not part of {@link #equals}
  */
 public record Revision(
         long sequence,
@@ -31,12 +33,28 @@ public record Revision(
         List<ClusterMember> members,
         int port,
         int highestNodeId,
-        Origin origin)
+        Origin origin,
+        Bytes signature)
         implements ClusterCodec.Writer {
     public static final int DEFAULT_PORT = 5420;
 
     /** The size of a new cluster key, as corosync-keygen writes it. */
     public static final int KEY_BYTES = 256;
+
+    private static final int MAX_SIGNATURE_BYTES = 1024;
+
+    /** Creates an unsigned revision. */
+    public Revision(
+            long sequence,
+            long id,
+            ConfigText text,
+            Bytes key,
+            List<ClusterMember> members,
+            int port,
+            int highestNodeId,
+            Origin origin) {
+        this(sequence, id, text, key, members, port, highestNodeId, origin, Bytes.EMPTY);
+    }
 
     public static Revision first(ConfigText text, Bytes key, ClusterMember founder, int port) {
         return new Revision(0, 0, text, key, List.of(founder), port, 0, Origin.UNKNOWN)
@@ -69,6 +87,10 @@ public record Revision(
         return new Revision(sequence, id, text, newKey, members, port, highestNodeId, origin);
     }
 
+    public Revision withSignature(Bytes newSignature) {
+        return new Revision(sequence, id, text, key, members, port, highestNodeId, origin, newSignature);
+    }
+
     public Revision withoutMember(int nodeId) {
         List<ClusterMember> others =
                 members.stream().filter(member -> member.id() != nodeId).toList();
@@ -85,6 +107,22 @@ public record Revision(
 
     public boolean trusts(String fingerprint) {
         return members.stream().anyMatch(member -> member.fingerprint().equals(fingerprint));
+    }
+
+    /** Returns whether a fingerprint is that of a member that may propose changes, which a witness may not. */
+    public boolean isServer(String fingerprint) {
+        return members.stream().anyMatch(member -> member.fingerprint().equals(fingerprint) && !isWitness(member.id()));
+    }
+
+    public boolean isWitness(int nodeId) {
+        return witnessIds().contains(nodeId);
+    }
+
+    public List<Integer> witnessIds() {
+        return ListedNode.all(text).stream()
+                .filter(ListedNode::isWitness)
+                .map(ListedNode::id)
+                .toList();
     }
 
     public List<Integer> memberIds() {
@@ -152,6 +190,21 @@ public record Revision(
 
     public static @Nullable Revision readOrigin(DataInputStream in, @Nullable Revision revision) throws IOException {
         return revision == null ? null : revision.readOrigin(in);
+    }
+
+    /** Writes the signature of a revision. It follows the fields of release 0.4.0, which ignores it. */
+    public static void writeSignature(DataOutputStream out, @Nullable Revision revision) throws IOException {
+        ClusterCodec.writeBytes(out, revision == null ? Bytes.EMPTY : revision.signature());
+    }
+
+    /** Reads what {@link #writeSignature} wrote, or returns no bytes if an earlier release wrote the data. */
+    public static Bytes readSignature(DataInputStream in) throws IOException {
+        return ClusterCodec.hasExtension(in) ? ClusterCodec.readBytes(in, MAX_SIGNATURE_BYTES) : Bytes.EMPTY;
+    }
+
+    public static @Nullable Revision readSignature(DataInputStream in, @Nullable Revision revision) throws IOException {
+        Bytes signature = readSignature(in);
+        return revision == null ? null : revision.withSignature(signature);
     }
 
     @Override

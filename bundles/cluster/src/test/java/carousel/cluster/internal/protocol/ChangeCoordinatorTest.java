@@ -53,7 +53,7 @@ class ChangeCoordinatorTest {
                         "Quorum before: 3 of 3 votes present, 2 needed; 1 node can fail.",
                         "Quorum after:  2 of 2 votes present, 2 needed; no node can fail.")),
                 cluster.output::toString);
-        assertTrue(cluster.output.toString().contains("corosync-qnetd"));
+        assertTrue(cluster.output.toString().contains("add a witness"));
         assertEquals(before, cluster.healAndCheck());
     }
 

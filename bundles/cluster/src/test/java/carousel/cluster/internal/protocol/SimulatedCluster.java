@@ -1,5 +1,6 @@
 package carousel.cluster.internal.protocol;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -26,10 +27,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +106,12 @@ public final class SimulatedCluster {
     void join(Machine member, String name) throws ClusterException {
         Revision revision = member.change(base ->
                 Edits.join(base, name, addresses(name), name, member.host.ring().members()));
+        install(ListedNode.named(revision.text(), name).id(), revision);
+    }
+
+    void joinWitness(Machine member, String name) throws ClusterException {
+        Revision revision = member.change(base -> Edits.withRole(
+                Edits.join(base, name, addresses(name), name, member.host.ring().members()), name, true));
         install(ListedNode.named(revision.text(), name).id(), revision);
     }
 
@@ -190,6 +199,9 @@ public final class SimulatedCluster {
 
         /** Whether the machine runs release 0.3.0, and therefore responds without findings. */
         boolean isOlder;
+
+        /** Alters the machine's responses, as another release or a faulty node would. */
+        BiFunction<MemberRequest, MemberReply, MemberReply> replies = (request, reply) -> reply;
 
         Predicate<Path> unwritable = file -> false;
 
@@ -315,12 +327,24 @@ public final class SimulatedCluster {
             return new MemberReplies(revision, replies);
         }
 
+        @Override
+        public Bytes sign(Bytes message) {
+            return Bytes.of(message.digest() + fingerprint);
+        }
+
+        @Override
+        public Optional<String> signerOf(Bytes message, Bytes signature) {
+            String text = new String(signature.array(), UTF_8);
+            String digest = message.digest();
+            return text.startsWith(digest) ? Optional.of(text.substring(digest.length())) : Optional.empty();
+        }
+
         private MemberReply deliver(@Nullable Machine target, String expectedPeer, MemberRequest request) {
             if (target == null || !reaches(target) || !expectedPeer.equals(target.fingerprint)) {
                 return MemberReply.unreachable("Not reachable.");
             }
             try {
-                MemberReply reply = target.participant.handle(fingerprint, request);
+                MemberReply reply = target.replies.apply(request, target.participant.handle(fingerprint, request));
                 if (target.isOlder) {
                     assertNotEquals(MemberRequest.Kind.HISTORY, request.kind(), "release 0.3.0 cannot read this");
                     reply = new MemberReply(

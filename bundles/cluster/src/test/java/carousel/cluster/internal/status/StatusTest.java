@@ -51,8 +51,8 @@ class StatusTest {
                 "demo",
                 1,
                 List.of(
-                        new Overview.NodeRow(1, "node1", List.of("192.0.2.1"), 1, true),
-                        new Overview.NodeRow(2, "node3", List.of("192.0.2.3"), 1, true)),
+                        new Overview.NodeRow(1, "node1", List.of("192.0.2.1"), 1, true, false),
+                        new Overview.NodeRow(2, "node3", List.of("192.0.2.3"), 1, true, false)),
                 new Overview.Votes(true, 2, 2, 2),
                 List.of(),
                 health,

@@ -100,6 +100,7 @@ public final class ConfigurationCheck {
         AddressResolver resolver =
                 new AddressResolver(names, keys.text(TotemKeys.IP_VERSION.name(), transport.defaultIpVersion()));
         NodeEntry local = new LocalNodeFinder(entries, host, names).find(localName.text());
+        WitnessKeys.apply(keys, entries, local, problems);
         NodeList nodes = new NodeList(
                 entries,
                 local,

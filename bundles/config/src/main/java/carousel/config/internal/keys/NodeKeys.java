@@ -19,5 +19,11 @@ public final class NodeKeys {
     /** The node's votes. */
     public static final Key QUORUM_VOTES = TABLE.add(Key.number("quorum_votes", 1));
 
+    /**
+     * Whether the node only votes and relays. A witness ignores the sections {@code sam}, {@code maglev}, {@code nozzle}
+     * and {@code resources}. A node must be stopped while its own value changes.
+     */
+    public static final Key WITNESS = TABLE.add(Key.flag("witness", false).onReload(Key.Reload.REJECTED));
+
     private NodeKeys() {}
 }

@@ -91,6 +91,11 @@ public final class ConfigurationComparison {
             problems.plain("This node runs with nodeid " + runningId + ", which cannot be changed to "
                     + next.local().nodeId() + " at run-time");
         }
+        // The balancers would take the vanished keys for a deletion, and a watchdog is opened only at the start.
+        if (running.isWitness() != next.isWitness()) {
+            problems.plain("The key witness of " + NodeNames.of(running).describe(runningId)
+                    + " cannot change while that node runs. Stop the node, make the change, and start it again.");
+        }
         if (running.key().isPresent() && !next.key().isPresent() && next.hasTlsLink()) {
             problems.plain("Links over tls need the cluster key: " + next.key().problem());
         }

@@ -197,7 +197,8 @@ class KeyDefinitionsTest {
                 configuration.system(),
                 configuration.logging(),
                 configuration.quorum(),
-                configuration.access());
+                configuration.access(),
+                configuration.witnessIds());
     }
 
     private static Map<String, String> pairs(String text) {

@@ -93,7 +93,9 @@ public final class HealthComponent implements ClusterHealth {
                 FEATURES.stream()
                         .map(prefix -> map.trackAll(prefix, Set.of(CmapEvent.Kind.ADD), events, event -> takePart()))
                         .toList());
-        if (FEATURES.stream().anyMatch(prefix -> !map.entries(prefix).isEmpty())) {
+        // A witness has none of the services' keys, even if the servers use them.
+        if (FEATURES.stream().anyMatch(prefix -> !map.entries(prefix).isEmpty())
+                || map.entries("nodelist.node.").keySet().stream().anyMatch(key -> key.endsWith(".witness"))) {
             takePart();
         }
     }
@@ -156,7 +158,11 @@ public final class HealthComponent implements ClusterHealth {
 
     private LocalHealth.Snapshot collect() throws InterruptedException {
         ClusterConfiguration configuration = await(node.configuration());
-        return local.collect(configuration.local().nodeId(), NodeNames.of(configuration), configuration.keys());
+        return local.collect(
+                configuration.local().nodeId(),
+                NodeNames.of(configuration),
+                configuration.keys(),
+                configuration.witnessIds());
     }
 
     @Override

@@ -18,9 +18,11 @@ import carousel.text.log.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -97,13 +99,15 @@ final class LocalHealth {
     }
 
     /** Blocks until all services have responded, or until the timeout. {@code keys} are those of corosync.conf. */
-    Snapshot collect(int localId, NodeNames names, SortedMap<String, String> keys) throws InterruptedException {
+    Snapshot collect(int localId, NodeNames names, SortedMap<String, String> keys, Set<Integer> witnessIds)
+            throws InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         List<Call<List<ApplicationStatus>>> samCalls = supervisors.start();
         List<Call<BalancerStatus>> balancerCalls = balancers.start();
         List<Call<List<Problem>>> sourceCalls = sources.start();
-        MaintenanceState maintenance =
-                services.first(Maintenance.class).map(Maintenance::state).orElse(MaintenanceState.NONE);
+        MaintenanceState maintenance = services.first(Maintenance.class)
+                .map(service -> withoutStandby(service.state(), witnessIds))
+                .orElse(MaintenanceState.NONE);
         ServiceProblems problems = new ServiceProblems(localId, names, keys, maintenance);
         Optional<Quorum> quorum = services.first(Quorum.class);
         if (quorum.isPresent() && !quorum.get().state().quorate()) {
@@ -132,6 +136,13 @@ final class LocalHealth {
         await(sourceCalls, deadlineNanos, problems).forEach(list -> list.forEach(problems::addOwn));
         return new Snapshot(
                 applications.orElse(List.of()), balancer.orElse(BalancerStatus.NONE), maintenance, problems.health());
+    }
+
+    /** Hides the standby mode that a node had before it became a witness, because it no longer has an effect. */
+    private static MaintenanceState withoutStandby(MaintenanceState state, Set<Integer> witnessIds) {
+        Set<Integer> standby = new HashSet<>(state.standbyNodeIds());
+        standby.removeAll(witnessIds);
+        return new MaintenanceState(standby, state.disabled(), state.frozen(), state.preferredNodeIds());
     }
 
     private <T> List<T> await(List<Call<T>> calls, long deadlineNanos, ServiceProblems problems)

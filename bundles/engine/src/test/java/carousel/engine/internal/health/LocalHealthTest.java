@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -42,8 +43,8 @@ class LocalHealthTest implements NodeServices {
     }
 
     private List<String> collect() throws InterruptedException {
-        return ServiceProblemsTest.summary(
-                ServiceProblemsTest.all(health.collect(1, NodeNames.NONE, keys).health()));
+        return ServiceProblemsTest.summary(ServiceProblemsTest.all(
+                health.collect(1, NodeNames.NONE, keys, Set.of()).health()));
     }
 
     @Test

@@ -299,7 +299,11 @@ public final class SamComponent implements Sam, ProblemSource {
     }
 
     private void configure(ClusterConfiguration configuration) {
-        if (!configuration.keys().subMap(SECTION, SECTION + Character.MAX_VALUE).isEmpty()) {
+        if (configuration.isWitness()
+                || !configuration
+                        .keys()
+                        .subMap(SECTION, SECTION + Character.MAX_VALUE)
+                        .isEmpty()) {
             startOrLog();
         }
         ifStarted(started -> started.configure(configuration));

@@ -27,6 +27,7 @@ final class SamEffects {
         List<Integer> leaving = new ArrayList<>(
                 running.nodes().stream().map(NodeConfiguration::nodeId).toList());
         leaving.removeAll(next.nodes().stream().map(NodeConfiguration::nodeId).toList());
+        leaving.removeAll(running.witnessIds());
 
         List<ChangeEffect> effects = new ArrayList<>();
         for (Application application : after.applications()) {

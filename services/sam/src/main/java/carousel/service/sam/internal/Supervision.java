@@ -71,8 +71,10 @@ final class Supervision {
         supervisor.nodesChanged(NodeNames.of(configuration));
         singletons.configureAddresses(configuration.keys());
         singletons.configureApplications(ConfigurationSection.read(configuration, host::javaCommand));
+        // A witness takes part, because the servers would wait for the takeover delay of a silent ring member.
         singletons.configure(
-                PlacementSettings.of(configuration), ConfigurationSection.requestsSingleton(configuration));
+                PlacementSettings.of(configuration),
+                configuration.isWitness() || ConfigurationSection.requestsSingleton(configuration));
     }
 
     /** Returns the faults that the states of the applications do not show. */

@@ -193,6 +193,9 @@ public final class MaglevService extends AbstractClusterService implements Local
         if (node == null || keys == null || groups == null || hashKey == null) {
             return;
         }
+        if (node.control().configuration().isWitness()) {
+            return; // Keys that are set in its cmap must not reach the balancers.
+        }
         try {
             prober = new NetworkProber(node.loop()::tryExecute, check -> fileKey(MapKeys.COMMAND_PREFIX + check));
         } catch (IOException e) {

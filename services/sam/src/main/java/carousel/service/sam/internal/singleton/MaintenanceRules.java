@@ -94,6 +94,7 @@ final class MaintenanceRules {
 
     /** Throws a {@link CorosyncException} if the request must be rejected. */
     static void check(MaintenanceRequest request, PlacementView view) {
+        checkWitnesses(request, view);
         Mode mode = modeOf(request);
         if (valueOf(request) == 0 && view.modes().get(mode).value() != 0) {
             return; // a mode can be turned off after its subject has been removed
@@ -114,6 +115,19 @@ final class MaintenanceRules {
             throw conflict(
                     "The cluster has reached its limit of " + MaintenanceModes.MAX_REQUESTED_MODES
                             + " maintenance modes, which counts those that were turned off. Stop all nodes, and delete sam/.maintenance in their state directories.");
+        }
+    }
+
+    private static void checkWitnesses(MaintenanceRequest request, PlacementView view) {
+        PlacementSettings settings = view.settings();
+        if (settings.witnessIds().contains(request.nodeId())) {
+            throw conflict(view.describe(request.nodeId()) + " is a witness and never runs a service, so "
+                    + (request.action() == Action.MOVE
+                            ? request.singleton() + " cannot move there."
+                            : "standby does not apply to it. You can stop it while all other nodes run."));
+        }
+        if (settings.isWitness()) {
+            throw conflict("This node is a witness, which changes no maintenance modes. Run the command on a server.");
         }
     }
 

@@ -468,7 +468,10 @@ final class Placement {
     private Entry entry(Slot slot) {
         Availability availability = slot.local.availability();
         if (availability != Availability.UNCOORDINATED
-                && (isLeaving || !isConnected() || maintenance.modes().isStandby(settings.nodeId()))) {
+                && (isLeaving
+                        || settings.isWitness()
+                        || !isConnected()
+                        || maintenance.modes().isStandby(settings.nodeId()))) {
             availability = Availability.UNAVAILABLE;
         }
         return new Entry(

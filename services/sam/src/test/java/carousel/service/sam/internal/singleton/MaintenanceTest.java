@@ -429,6 +429,23 @@ class MaintenanceTest {
     }
 
     @Test
+    void aWitnessKeepsTheModesButNeitherChangesThemNorRunsASingleton() {
+        for (int id = 1; id <= 3; id++) {
+            Placement placement = cluster.node(id).placement();
+            placement.configure(new PlacementSettings(
+                    id, Set.of(1, 2, 3), placement.view().settings().names(), Set.of(3)));
+        }
+        cluster.advance(SETTLE_MILLIS);
+        assertFails("is a witness and never runs a service", begin(1, Action.MOVE, 3));
+        assertFails("standby does not apply", begin(1, Action.STANDBY, 3));
+        assertFails("This node is a witness", begin(3, Action.DISABLE, 0));
+        request(1, Action.STANDBY, 2);
+        assertEquals(Set.of(2), stored(3).standbyNodeIds());
+        exit(1, LocalState.ABSENT);
+        assertOwners();
+    }
+
+    @Test
     void modesOfARemovedNodeOrSingletonDoNotLinger() {
         request(1, Action.MOVE, 3);
         request(1, Action.STANDBY, 3);
