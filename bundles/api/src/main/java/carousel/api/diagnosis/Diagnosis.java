@@ -7,6 +7,7 @@ import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
+import carousel.api.totem.Departure;
 import carousel.api.totem.FailoverStatus;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -89,6 +90,18 @@ public record Diagnosis(
                 .thenComparing(Finding::nodeId, Integer::compareUnsigned)
                 .thenComparing(Finding::linkNumber));
         return List.copyOf(findings);
+    }
+
+    /** Returns whether a node is absent because it announced its exit, and not because of a quarantine. */
+    boolean hasStoppedCleanly(int nodeId) {
+        boolean wasAnnounced = failover.recentDepartures().stream()
+                .filter(departure -> departure.nodeId() == nodeId)
+                .reduce((earlier, later) -> later)
+                .filter(Departure::announced)
+                .isPresent();
+        return wasAnnounced
+                && !members.contains(nodeId)
+                && failover.quarantined().stream().noneMatch(node -> node.nodeId() == nodeId);
     }
 
     /** Returns "db3 (id 3)". */

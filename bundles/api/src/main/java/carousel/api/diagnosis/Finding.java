@@ -29,8 +29,8 @@ public record Finding(Kind kind, int nodeId, List<Integer> peerNodeIds, int link
         UNREACHABLE("Check that the nodes are running, and check their network and firewalls."),
         /** A node stays out of the ring because it was flapping or slow. */
         QUARANTINED("Repair its network or reduce its load. \"carousel quarantine release\" readmits it earlier."),
-        /** A configured node is not in the ring, and no other finding explains why. */
-        MISSING("Check that the node is running, and read its log."),
+        /** A configured node is not in the ring. It stopped cleanly, or no other finding explains why. */
+        MISSING("Start the node. If it is running, read its log and check its network."),
         /** A link works in one direction only. */
         ONE_WAY("Check the receiver's firewall and the sender's routes."),
         /** A link carries nothing, but another path between its nodes works. */

@@ -76,7 +76,12 @@ final class NodeAnalysis {
         }
         diagnosis.nodeNames().keySet().stream()
                 .filter(id -> !explained.contains(id))
-                .forEach(id -> add(Kind.MISSING, id, "is configured but is not in this node's ring."));
+                .forEach(id -> add(
+                        Kind.MISSING,
+                        id,
+                        diagnosis.hasStoppedCleanly(id)
+                                ? "stopped cleanly, and has not rejoined the ring."
+                                : "is configured but is not in this node's ring."));
     }
 
     /**

@@ -76,7 +76,9 @@ final class PathAnalysis {
         if (!receives && peer.keyMismatch()) {
             add(Kind.KEY_MISMATCH, Finding.NO_LINK, path, 0);
         } else if (!receives && !isRelayed && !reverseIs(PathState.RECEIVE_ONLY, path, Finding.NO_LINK)) {
-            add(Kind.UNREACHABLE, Finding.NO_LINK, path, 0);
+            if (!diagnosis.hasStoppedCleanly(path.to())) {
+                add(Kind.UNREACHABLE, Finding.NO_LINK, path, 0);
+            }
         } else {
             peer.links().forEach(link -> examine(path, link));
         }

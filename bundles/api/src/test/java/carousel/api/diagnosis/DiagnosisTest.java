@@ -11,9 +11,11 @@ import carousel.api.knet.PathState;
 import carousel.api.knet.PeerKind;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
+import carousel.api.totem.Departure;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.NodeFault;
 import carousel.api.totem.QuarantinedNode;
+import carousel.api.totem.RingId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +39,7 @@ class DiagnosisTest {
     private final List<Integer> members = new ArrayList<>(ALL);
     private final List<QuarantinedNode> quarantined = new ArrayList<>();
     private final List<NodeFault> faults = new ArrayList<>();
+    private final List<Departure> departures = new ArrayList<>();
     private List<Integer> legacyMembers = List.of();
 
     private static PathReport link(int number, PathState state, int lossPercent) {
@@ -83,7 +86,7 @@ class DiagnosisTest {
                         ALL.stream().collect(Collectors.toMap(id -> id, id -> "n" + id)),
                         members,
                         new ConnectivityView(1, ALL.stream().map(this::report).toList()),
-                        new FailoverStatus(mode, 3000, legacyMembers, quarantined, faults, Map.of(), 0))
+                        new FailoverStatus(mode, 3000, legacyMembers, quarantined, faults, Map.of(), 0, departures))
                 .findings();
     }
 
@@ -110,6 +113,15 @@ class DiagnosisTest {
         assertEquals(expected, findings());
         staleReports.clear();
         assertEquals(expected, findings());
+    }
+
+    @Test
+    void blamesNoNetworkForANodeThatStoppedCleanlyUnlessItHasFailedSince() {
+        leaves(3, false, SILENT);
+        departures.add(new Departure(3, new RingId(1, 8), true, 9000));
+        assertMessages("n3 (id 3) stopped cleanly, and has not rejoined the ring.");
+        departures.add(new Departure(3, new RingId(1, 16), false, 1000));
+        assertMessages("No path works between n3 (id 3) and n1, n2, n4, n5.");
     }
 
     @Test
