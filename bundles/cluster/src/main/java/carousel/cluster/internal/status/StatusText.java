@@ -1,5 +1,6 @@
 package carousel.cluster.internal.status;
 
+import carousel.api.knet.LinkStatus;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
@@ -86,7 +87,9 @@ final class StatusText {
                     node.name(),
                     String.join(",", node.addresses()),
                     node.votes(),
-                    (node.isInRing() ? "yes" : "no") + (node.isWitness() ? ", witness" : "") + (overview.maintenance().isStandby(node.id()) ? ", standby" : ""),
+                    (node.isInRing() ? "yes" : "no")
+                            + (node.isWitness() ? ", witness" : "")
+                            + (overview.maintenance().isStandby(node.id()) ? ", standby" : ""),
                     links(node.id())));
             if (managed != null) {
                 row.add(managed.version(node.id()).map(String::valueOf).orElse("-"));
@@ -98,8 +101,9 @@ final class StatusText {
     }
 
     private String links(int nodeId) {
-        String states = overview.linksTo(nodeId).stream()
-                .map(link -> link.linkNumber() + " " + Overview.stateOf(link))
+        List<LinkStatus> links = overview.linksTo(nodeId);
+        String states = links.stream()
+                .map(link -> (links.size() == 1 ? "" : "link " + link.linkNumber() + " ") + Overview.stateOf(link))
                 .collect(Collectors.joining(", "));
         return nodeId == overview.localId() ? "this node" : states.isEmpty() ? "-" : states;
     }
@@ -172,7 +176,8 @@ final class StatusText {
             lines.add("Maintenance: " + String.join("; ", modes) + ".");
         }
         if (overview.nodes().stream().anyMatch(node -> node.isWitness() && node.id() == overview.localId())) {
-            lines.add("This node is a witness. It lists the problems of the services, but only a server shows their state.");
+            lines.add(
+                    "This node is a witness. It lists the problems of the services, but only a server shows their state.");
         }
         ClusterStatus managed = overview.managed();
         if (managed == null) {
