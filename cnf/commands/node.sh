@@ -256,6 +256,14 @@ tool() {
         help_tool
         return
     fi
+    case $command:" $* " in
+        cluster:*" --check "*)
+            if ! is_running; then
+                use_any_distribution
+                exec "$distribution/bin/carousel" cluster --state "$state" "$@"
+            fi
+            ;;
+    esac
     is_running || fail 3 "instance \"$name\" is not running; start it with ./carousel start -n $name"
     distribution_of_instance
     exec "$distribution/bin/carousel-shell" --state "$state" --tool "$command" -- "$@"

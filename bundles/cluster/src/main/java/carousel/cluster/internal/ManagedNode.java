@@ -1,6 +1,5 @@
 package carousel.cluster.internal;
 
-import carousel.cluster.internal.protocol.WitnessRules;
 import carousel.cluster.internal.net.AdmissionRequest;
 import carousel.cluster.internal.net.JoinToken;
 import carousel.cluster.internal.net.LocalAddresses;
@@ -16,6 +15,7 @@ import carousel.cluster.internal.protocol.MemberReplies;
 import carousel.cluster.internal.protocol.MemberReply;
 import carousel.cluster.internal.protocol.MemberRequest;
 import carousel.cluster.internal.protocol.NodeRuntime;
+import carousel.cluster.internal.protocol.WitnessRules;
 import carousel.cluster.internal.store.ClusterCodec;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.MemberState;
@@ -127,7 +127,8 @@ public final class ManagedNode implements AutoCloseable {
     private List<Integer> waitingWitnesses() {
         Revision current = participant.committed();
         return current.witnessIds().stream()
-                .filter(id -> current.member(id).filter(member -> !member.isVoter()).isPresent())
+                .filter(id ->
+                        current.member(id).filter(member -> !member.isVoter()).isPresent())
                 .toList();
     }
 
@@ -312,8 +313,7 @@ public final class ManagedNode implements AutoCloseable {
     /** Queries all members, and prompts the recovery if one of them is outdated. */
     private ClusterStatus query() {
         Revision current = participant.committed();
-        MemberReplies replies =
-                network.call(current, current.memberIds(), MemberRequest.of(MemberRequest.Kind.STATUS, current));
+        MemberReplies replies = network.query(current);
 
         List<String> problems = new ArrayList<>(listenerProblems);
         String problem = recoveryProblem;

@@ -38,6 +38,7 @@ public final class ShellCommand {
     private final boolean interactive;
     private final boolean isUnlisted;
 
+    private final @Nullable MonitoringCheck check;
     private boolean wasConnected;
 
     private final OutputStream output = new StandardOutput();
@@ -49,6 +50,7 @@ public final class ShellCommand {
         arguments = request.arguments();
         interactive = request.interactive();
         isUnlisted = request.isUnlisted();
+        check = MonitoringCheck.of(request);
     }
 
     /** Runs the client and exits with the status of the last command. */
@@ -89,6 +91,11 @@ public final class ShellCommand {
 
     private int run() {
         try {
+            if (check != null) {
+                MonitoringCheck.Result result = check.run();
+                output.write(result.output().getBytes(StandardCharsets.UTF_8));
+                return result.status();
+            }
             Path directory =
                     state != null ? state : RunningNodes.only(RunningNodes.stateDirectories(RunningNodes.SOCKETS));
             return connectAndRun(directory);

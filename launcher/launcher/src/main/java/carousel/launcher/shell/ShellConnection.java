@@ -51,8 +51,10 @@ public final class ShellConnection implements AutoCloseable {
                         "no node with a shell is running in " + state + "; " + RunningNodes.startAdvice());
             }
         } catch (AccessDeniedException e) {
-            throw new IOException("the node in " + state + " belongs to " + Files.getOwner(state)
-                    + "; run the command as that user or with sudo");
+            throw new IOException(
+                    "the node in " + state + " belongs to " + Files.getOwner(state)
+                            + "; run the command as that user or with sudo",
+                    e);
         }
         SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         try {
@@ -60,7 +62,7 @@ public final class ShellConnection implements AutoCloseable {
         } catch (IOException e) {
             channel.close();
             throw new NodeAbsentException(
-                    "cannot connect to the shell of the node in " + state + ": " + e.getMessage());
+                    "cannot connect to the shell of the node in " + state + ": " + e.getMessage(), e);
         }
         try {
             return new ShellConnection(channel);

@@ -1,12 +1,11 @@
 package carousel.cluster.internal.net;
 
-import java.util.Optional;
-import carousel.cluster.internal.store.Bytes;
 import carousel.api.process.ThreadPools;
 import carousel.cluster.internal.protocol.MemberReplies;
 import carousel.cluster.internal.protocol.MemberReply;
 import carousel.cluster.internal.protocol.MemberRequest;
 import carousel.cluster.internal.protocol.Network;
+import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterMember;
 import carousel.cluster.internal.store.Revision;
 import carousel.tls.NodeIdentity;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,6 +28,9 @@ import java.util.function.Function;
 /** Sends requests to all addressed members concurrently. The steps of one operation share connections. Thread-safe. */
 public final class TlsNetwork implements Network, AutoCloseable {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Lets a monitoring check report a frozen member before the check's own timeout. */
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(12);
 
     /** The timeout for the other requests. It allows for a slow disk, name resolution and a change of the ring. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
@@ -47,10 +50,28 @@ public final class TlsNetwork implements Network, AutoCloseable {
 
     @Override
     public MemberReplies call(Revision revision, Collection<Integer> nodeIds, MemberRequest request) {
+        return collect(revision, nodeIds, member -> start(revision, member, request));
+    }
+
+    /** Requests the status of all members. It waits only once for a frozen member, however many addresses that has. */
+    public MemberReplies query(Revision revision) {
+        MemberRequest request = MemberRequest.of(MemberRequest.Kind.STATUS, revision);
+        MemberReply silence = MemberReply.unreachable("No response on TCP port " + revision.port() + ".");
+        return collect(
+                revision,
+                revision.memberIds(),
+                member -> start(revision, member, request)
+                        .completeOnTimeout(silence, QUERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+    }
+
+    private static MemberReplies collect(
+            Revision revision,
+            Collection<Integer> nodeIds,
+            Function<ClusterMember, CompletableFuture<MemberReply>> call) {
         Map<Integer, CompletableFuture<MemberReply>> calls = new TreeMap<>();
-        nodeIds.forEach(id -> calls.put(id, start(revision, revision.member(id).orElseThrow(), request)));
+        nodeIds.forEach(id -> calls.put(id, call.apply(revision.member(id).orElseThrow())));
         SortedMap<Integer, MemberReply> replies = new TreeMap<>();
-        calls.forEach((id, call) -> replies.put(id, call.join()));
+        calls.forEach((id, reply) -> replies.put(id, reply.join()));
         return new MemberReplies(revision, replies);
     }
 

@@ -38,7 +38,7 @@ record CheckResult(Level level, String summary, String performance, List<String>
 
     static CheckResult of(Overview overview) {
         if (overview.health() == null) {
-            return unknown(Overview.UNKNOWN.message());
+            return new CheckResult(Level.CRITICAL, Overview.UNKNOWN.message(), "", List.of(), new JsonObject());
         }
         List<Problem> faults =
                 overview.problems().stream().filter(Problem::isFault).toList();

@@ -117,9 +117,9 @@ class StatusTest {
     }
 
     @Test
-    void aNodeThatDoesNotRespondIsUnknownRatherThanHealthy() {
+    void aNodeThatDoesNotRespondIsCritical() {
         Overview silent = new Overview("", 0, List.of(), null, List.of(), null, null);
-        assertEquals(3, CheckResult.of(silent).level().exitStatus());
+        assertEquals(2, CheckResult.of(silent).level().exitStatus());
         assertTrue(StatusText.of(silent).contains("Faults:\n- The state of the services is unknown"));
     }
 }
