@@ -104,6 +104,7 @@ nav:
       - internals/architecture.md
       - internals/simulator.md
       - internals/consistency-test.md
+      - internals/deployment-test.md
       - internals/dependencies.md
       - scenarios/README.md
   - Protocols:

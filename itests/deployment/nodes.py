@@ -1,0 +1,148 @@
+"""Sets Carousel up for the database, with the commands that an administrator would use."""
+
+import re
+import shutil
+import subprocess
+from functools import partial
+from pathlib import Path
+
+from database import (
+    ADDRESSES,
+    DEVICE,
+    MOUNT_POINT,
+    PROGRAMS,
+    SERVERS,
+    SERVICE_ADDRESS,
+    UNIT,
+    WATCHDOG_SECONDS,
+    WITNESS,
+    Database,
+)
+from hosts import Result
+from tasks import TIMEOUT_SECONDS, Failed
+
+MOUNT_UNIT = "srv-db.mount"
+HOME = "/usr/share/carousel"
+ARCHIVER = f"{HOME}/bin/carousel-archive"
+INSTALL = "dpkg --install /root/carousel.deb"
+CHECK = "carousel cluster status --check"
+
+WATCHDOG = f"""
+resources {{
+    watchdog_device: /dev/watchdog
+    watchdog_timeout: {WATCHDOG_SECONDS}
+}}
+"""
+
+APPLICATION = f"""
+sam {{
+    application {{
+        name: db
+        unit: UNITS
+        singleton: yes
+        health: command {PROGRAMS}/pg_isready --quiet --host 127.0.0.1
+        start_timeout: 120000
+        stop_timeout: 60000
+    }}
+}}
+maglev {{
+    floating {{
+        db {{
+            addr: {SERVICE_ADDRESS}
+            application: db
+        }}
+    }}
+}}
+"""
+
+
+class Nodes:
+    def __init__(self, database: Database, package: Path) -> None:
+        self._database = database
+        self._hosts = database.hosts
+        self._tasks = database.tasks
+        self._package = package
+        version = subprocess.check_output(["dpkg-deb", "--field", package, "Version"], text=True)
+        # Release 0.4.0 has neither chains nor witnesses. The test must fail with it.
+        self._is_old = version.startswith("0.4.")
+
+    def set_up(self) -> None:
+        """Returns when the client has committed a row."""
+        hosts, first = self._hosts, SERVERS[0]
+        self._tasks.concurrently(partial(self._install, host) for host in hosts.names)
+        for host in hosts.names[1:]:
+            self._copy_caches(first, host)
+        tokens = re.findall(r"CRSL\S+", hosts.run(first, "carousel cluster init --cluster-name database"))
+        join = f"carousel cluster join {ADDRESSES[first]}"
+        hosts.run(SERVERS[1], f"{join} {tokens[0]}")
+        hosts.run(WITNESS, f"{join} {tokens[1]}" if self._is_old else f"{join} {tokens[1]} --witness")
+        self._apply(WATCHDOG)
+        # The watchdog's settings need a restart.
+        self._tasks.concurrently(partial(hosts.run, host, "systemctl restart corosync") for host in hosts.names)
+        self.await_no_fault()
+        if self._is_old:
+            self.insist(f"standby {WITNESS}")
+        self._apply(APPLICATION.replace("UNITS", UNIT if self._is_old else f"{MOUNT_UNIT} {UNIT}"))
+        self._database.client.await_commit("the database has started")
+        self.await_no_fault()
+
+    def _install(self, host: str) -> None:
+        hosts = self._hosts
+        if host in SERVERS:
+            mount = f"[Mount]\nWhat={DEVICE}\nWhere={MOUNT_POINT}\nType=ext4\n"
+            hosts.write(host, f"/etc/systemd/system/{MOUNT_UNIT}", mount)
+            # Debian's unit has this dependency for its default directory. Any start of the unit now mounts the disk.
+            hosts.write(host, f"/etc/systemd/system/{UNIT}.d/disk.conf", f"[Unit]\nRequiresMountsFor={MOUNT_POINT}\n")
+        elif not self._is_old:
+            hosts.run(host, "rm -r /lib/systemd/system/postgresql* /usr/lib/postgresql")
+        shutil.copy(self._package, hosts.file(host, "/root/carousel.deb"))
+        # The start-up caches take most of an installation's CPU time, so only the first host creates them.
+        hosts.run(host, INSTALL if host == SERVERS[0] else INSTALL.replace("dpkg", f"dpkg --path-exclude={ARCHIVER}"))
+
+    def _copy_caches(self, source: str, target: str) -> None:
+        homes = [f"{self._hosts.file(host, HOME)}/." for host in (source, target)]
+        subprocess.run(["cp", "--archive", "--update", *homes], check=True)
+        # A node ignores caches that are older than the installation of its jars.
+        self._hosts.run(target, f"cd {HOME}; touch bundle-cache/home *.jsa")
+
+    def _apply(self, sections: str) -> None:
+        first = SERVERS[0]
+        current = self._hosts.file(first, "/etc/corosync/corosync.conf").read_text()
+        self._hosts.write(first, "/root/new.conf", current + sections)
+        self._hosts.run(first, "carousel cluster apply /root/new.conf")
+
+    def attempt(self, host: str, arguments: str) -> Result:
+        """Runs "carousel cluster", and logs the result."""
+        result = self._hosts.attempt(host, f"carousel cluster {arguments}")
+        self._tasks.log(f"  {host}: cluster {arguments}: status {result.status}: {' '.join(result.output.split())}")
+        return result
+
+    def insist(self, arguments: str) -> None:
+        """Repeats "carousel cluster" on the servers in turn until it succeeds."""
+        self._tasks.until(
+            f'"cluster {arguments}" succeeds',
+            lambda: any(self.attempt(server, arguments).status == 0 for server in SERVERS),
+            poll_seconds=2,
+        )
+
+    def move(self, server: str) -> None:
+        self._hosts.run(server, f"carousel cluster move db {server}")
+
+    def check(self, host: str) -> Result:
+        return self._hosts.attempt(host, CHECK)
+
+    def await_no_fault(self) -> None:
+        """Waits until all nodes have joined and the monitoring check is OK."""
+        last = ""
+
+        def is_ok() -> bool:
+            nonlocal last
+            # This tool costs far less CPU time than the check.
+            last = self._hosts.attempt(SERVERS[0], "corosync-quorumtool -s").output
+            if not re.search(rf"Total votes: +{len(ADDRESSES)}", last):
+                return False
+            status, last = self.check(SERVERS[0])
+            return status == 0
+
+        if not self._tasks.within(TIMEOUT_SECONDS, is_ok, poll_seconds=0.5):
+            raise Failed(f"the cluster still has a fault after {TIMEOUT_SECONDS:.0f} s:\n{last}")
