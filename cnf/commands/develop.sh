@@ -136,6 +136,7 @@ Runs a benchmark on this machine, and compares with the other product if it is i
   scale       CPU time per message and node in a ring of 16, cold and warm, compared with Corosync
   stats       the time of a call of "corosync-cmapctl -m stats", compared with Corosync
   cluster     three nodes compared with three Corosync daemons: failover, memory, time to form a ring, and more
+  database    outages of PostgreSQL on a shared disk after a power loss and a move, compared with Pacemaker and sbd
   faults      stalls and latency on a healthy node while a peer or the network is faulty, compared with Corosync
   ipc         a libcpg client of Carousel and of Corosync: message rate, call rate, latency (--nodes 1 or 3)
   embedded    CPU time and latency of an embedded node at everyday rates, compared with JGroups
@@ -160,7 +161,7 @@ bench() {
     kind=${1:-}
     [ $# -eq 0 ] || shift
     case $kind in
-        cluster | console | faults | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
+        cluster | console | database | faults | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
         busy | cold | coordination | cpu | embedded | failover | flood | recovery | scale | start | stats | throughput)
             exec "$root/itests/benchmarks/run-scenario" "$kind" "$@"
             ;;

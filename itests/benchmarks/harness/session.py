@@ -20,12 +20,16 @@ T = TypeVar("T")
 DEBIAN_PACKAGES = {
     "cc": "gcc",
     "corosync-cmapctl": "corosync",
+    "crm": "crmsh",
+    "crm_resource": "pacemaker-cli-utils",
     "etcd": "etcd-server",
     "ip": "iproute2",
     "java": "default-jdk",
     "mvn": "maven",
     "nft": "nftables",
     "nsenter": "util-linux",
+    "pacemakerd": "pacemaker",
+    "systemd-nspawn": "systemd-container",
 }
 
 
