@@ -193,7 +193,7 @@ class SingletonIT {
         }
         List<String> starts = starts();
         awaitOutput(first, "carousel:sam --json", "\"owner\": " + second + ", \"fencing_token\": " + lastToken);
-        awaitOutput(first, "carousel:sam", "standby");
+        awaitOutput(first, "carousel:sam", "idle");
         assertEquals(starts, starts());
         assertFalse(hasAddress(first));
         assertFalse(ring.log(first).contains("was killed by signal"), "A lost lease is no failure of the application");
@@ -229,7 +229,7 @@ class SingletonIT {
         assertEquals(0, ring.node(first).stop());
         int second = awaitNewOwner(first);
         ring.start(first);
-        awaitOutput(first, "carousel:sam", "standby");
+        awaitOutput(first, "carousel:sam", "idle");
         ring.kill(second);
         awaitOutput(first, "carousel:sam", "carousel sam takeover web");
         ring.node(first).shell("carousel:sam takeover web");

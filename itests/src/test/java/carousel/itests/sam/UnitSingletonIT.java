@@ -116,7 +116,7 @@ class UnitSingletonIT {
         hosts.done(second, "systemctl", "kill", "--signal=CONT", "corosync");
         Await.untilAsserted("the node has rejoined", TIMEOUT, () -> {
             assertTrue(hosts.done(second, "/opt/carousel/bin/carousel", "sam", "--state", "/var/lib/corosync")
-                    .contains("standby"));
+                    .contains("idle"));
         });
 
         hosts.done(third, "systemctl", "stop", "corosync");
