@@ -44,6 +44,12 @@ public record ApplicationStatus(
         return new ApplicationStatus(name, state, instance, processId, supervisorId, restarts, reason, user, singleton);
     }
 
+    /** Returns the state to display. Unlike {@link #state}, it is STARTING until a singleton counts as healthy. */
+    public State displayedState() {
+        boolean isUnproven = singleton != null && singleton.phase() == SingletonStatus.Phase.STARTING;
+        return state == State.RUNNING && isUnproven ? State.STARTING : state;
+    }
+
     /** The lifecycle state of an application. */
     public enum State {
         /** The application was stopped or has exited cleanly. */

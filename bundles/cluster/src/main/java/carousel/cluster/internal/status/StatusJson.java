@@ -97,7 +97,7 @@ final class StatusJson {
         SingletonStatus singleton = application.singleton();
         JsonObject json = new JsonObject()
                 .with("name", application.name())
-                .with("local_state", application.state().name().toLowerCase(Locale.ROOT))
+                .with("local_state", application.displayedState().name().toLowerCase(Locale.ROOT))
                 .with("singleton", singleton != null);
         return singleton == null
                 ? json

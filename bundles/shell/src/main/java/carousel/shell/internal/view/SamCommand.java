@@ -1,5 +1,7 @@
 package carousel.shell.internal.view;
 
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.maintenance.Maintenance;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
@@ -8,6 +10,9 @@ import carousel.shell.internal.command.Responses;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
@@ -46,14 +51,14 @@ public final class SamCommand {
             Examples:
               sam restart shop""";
 
-    private static final String TIMEOUT_MESSAGE = "The request did not finish within " + Responses.TIMEOUT_SECONDS
-            + " seconds. Run \"sam\" to see the current state.";
-
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Sam sam;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Maintenance maintenance;
 
     @Descriptor(HELP)
     public String sam(String[] arguments) throws CommandFailure, InterruptedException {
@@ -68,30 +73,46 @@ public final class SamCommand {
         }
         List<ApplicationStatus> applications = Responses.await(service.applications(), Responses.NO_RESPONSE);
         if (line.subcommand().equals("list")) {
-            return line.isJson() ? SamText.json(applications).text() : SamText.of(applications, nodeNames());
+            return line.isJson()
+                    ? SamText.json(applications).text()
+                    : SamText.of(
+                            applications, configuration().map(NodeNames::of).orElse(NodeNames.NONE));
         }
         String name = line.operands().get(0);
         boolean isSingleton =
                 applications.stream().anyMatch(each -> each.name().equals(name) && each.singleton() != null);
-        String scope = isSingleton ? " on this node; another node may run it" : "";
+        Maintenance modes = maintenance;
+        boolean isFrozen = modes != null && modes.state().frozen().contains(name);
+        String scope = isSingleton && !isFrozen ? " on this node; another node may run it" : "";
+        String started = isSingleton && isFrozen ? " starts on this node, and stays frozen" : " may run on this node";
+        int seconds =
+                timeoutSeconds(configuration().map(ClusterConfiguration::keys).orElse(new TreeMap<>()), name);
         return switch (line.subcommand()) {
-            case "start" ->
-                confirm(service.start(name), name + (isSingleton ? " may run on this node" : " is started"));
-            case "stop" -> confirm(service.stop(name), name + " is stopped" + scope);
-            case "restart" -> confirm(service.restart(name), name + " is restarted");
-            case "takeover" -> confirm(service.takeOver(name), name + " may start without the other node");
-            default -> confirm(service.markFailed(name), name + " is marked as failed" + scope);
+            case "start" -> confirm(service.start(name), seconds, name + (isSingleton ? started : " is started"));
+            case "stop" -> confirm(service.stop(name), seconds, name + " is stopped" + scope);
+            case "restart" -> confirm(service.restart(name), seconds, name + " is restarted");
+            case "takeover" -> confirm(service.takeOver(name), seconds, name + " may start without the other node");
+            default -> confirm(service.markFailed(name), seconds, name + " is marked as failed" + scope);
         };
     }
 
-    /** Returns the nodes' names, or none while the engine is being replaced. Supervision continues meanwhile. */
-    private NodeNames nodeNames() throws InterruptedException {
+    /** Returns how long an action may take: the usual time, plus the application's stop_timeout in corosync.conf. */
+    static int timeoutSeconds(Map<String, String> keys, String name) {
+        return Responses.TIMEOUT_SECONDS
+                + keys.keySet().stream()
+                        .filter(key -> key.matches("sam\\.application\\.[0-9]+\\.name") && name.equals(keys.get(key)))
+                        .map(key -> keys.getOrDefault(key.replaceFirst("name$", "stop_timeout"), "")
+                                .strip())
+                        .filter(millis -> millis.matches("[0-9]{1,9}"))
+                        .mapToInt(millis -> Integer.parseInt(millis) / 1000)
+                        .max()
+                        .orElse(0);
+    }
+
+    /** Returns the configuration, or nothing while the engine is being replaced. Supervision continues meanwhile. */
+    private Optional<ClusterConfiguration> configuration() throws InterruptedException {
         Node running = node;
-        return running == null
-                ? NodeNames.NONE
-                : Responses.optional(running.configuration(), 1)
-                        .map(NodeNames::of)
-                        .orElse(NodeNames.NONE);
+        return running == null ? Optional.empty() : Responses.optional(running.configuration(), 1);
     }
 
     /** Returns the application names for tab completion. */
@@ -104,9 +125,13 @@ public final class SamCommand {
                         .toList();
     }
 
-    private static String confirm(CompletableFuture<Void> request, String confirmation)
+    private static String confirm(CompletableFuture<Void> request, int timeoutSeconds, String confirmation)
             throws CommandFailure, InterruptedException {
-        Responses.await(request, TIMEOUT_MESSAGE);
+        Responses.await(
+                request,
+                timeoutSeconds,
+                "The request did not finish within " + timeoutSeconds
+                        + " seconds. Run \"sam\" to see the current state.");
         return confirmation;
     }
 }

@@ -84,6 +84,6 @@ final class SamText {
     }
 
     private static String state(ApplicationStatus application) {
-        return application.state().name().toLowerCase(Locale.ROOT);
+        return application.displayedState().name().toLowerCase(Locale.ROOT);
     }
 }

@@ -120,6 +120,17 @@ class SamCommandTest {
         ApplicationStatus web = new ApplicationStatus("web", State.RUNNING, 1, 5, 4, 0, "", "", starting);
         String text = SamText.of(List.of(web), new NodeNames(Map.of(2, "node3")));
         assertTrue(text.contains("Singleton web is starting on node3") && !text.contains("run"), text);
+        assertTrue(SamText.json(List.of(web)).text().contains("\"state\": \"starting\""));
+    }
+
+    @Test
+    void waitsForTheStopTimeoutOfTheNamedApplication() {
+        Map<String, String> keys = Map.of(
+                "sam.application.0.name", "db",
+                "sam.application.0.stop_timeout", "120000",
+                "sam.application.1.name", "web");
+        assertEquals(130, SamCommand.timeoutSeconds(keys, "db"));
+        assertEquals(10, SamCommand.timeoutSeconds(keys, "web"));
     }
 
     @Test

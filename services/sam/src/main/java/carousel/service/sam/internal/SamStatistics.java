@@ -39,7 +39,9 @@ final class SamStatistics implements StatisticsSource {
                 continue; // an invalid application name cannot be used in a cmap key
             }
             String prefix = PREFIX + application.name() + ".";
-            values.put(prefix + "state", CmapValue.of(application.state().name().toLowerCase(Locale.ROOT)));
+            values.put(
+                    prefix + "state",
+                    CmapValue.of(application.displayedState().name().toLowerCase(Locale.ROOT)));
             values.put(prefix + "instance", CmapValue.unsigned32(application.instance()));
             values.put(prefix + "restarts", CmapValue.unsigned64(application.restarts()));
         }
