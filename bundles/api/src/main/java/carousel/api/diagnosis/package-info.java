@@ -1,7 +1,7 @@
 /** Names the faulty nodes and links, and collects the problems of the whole cluster. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package carousel.api.diagnosis;
 
 import org.jspecify.annotations.NullMarked;

@@ -10,12 +10,14 @@ import carousel.api.cpg.Cpg;
 import carousel.api.diagnosis.ClusterHealth;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.HealthReport;
+import carousel.api.diagnosis.Problem;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
 import carousel.api.process.ThreadPools;
 import carousel.text.concurrent.SerialExecutor;
 import carousel.text.log.Futures;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +47,10 @@ import org.slf4j.LoggerFactory;
  * <p>The node joins the {@link HealthGroup} only once it uses a feature that Corosync lacks. A node that merely
  * replaces a Corosync daemon therefore has the same process groups as that daemon.
  */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ClusterHealth.class, immediate = true)
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {ClusterHealth.class, HealthComponent.class},
+        immediate = true)
 public final class HealthComponent implements ClusterHealth {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
@@ -188,6 +193,30 @@ public final class HealthComponent implements ClusterHealth {
                             query.responses(),
                             exchangesReports() ? diagnosis.members() : List.of()));
         }
+    }
+
+    /**
+     * Blocks for the problems that this node sees by itself, without the diagnosis's notes about the past. It queries
+     * the other nodes only if it cannot serve a virtual address, to learn whether one of them does.
+     */
+    List<Problem> localProblems() throws InterruptedException {
+        NodeHealth own = collect().health();
+        Diagnosis diagnosis = await(Diagnosis.of(node));
+        List<Problem> problems =
+                new ArrayList<>(HealthReport.of(diagnosis, List.of()).problems());
+        problems.removeIf(problem -> !problem.isFault());
+        problems.addAll(ProblemList.of(
+                new NodeNames(diagnosis.nodeNames()),
+                diagnosis.localNodeId(),
+                new NodeHealth(own.own(), own.shared(), List.of(), List.of()),
+                HealthGroup.Responses.NONE,
+                List.of()));
+        if (!own.unserved().isEmpty()) {
+            assemble().serviceProblems().stream()
+                    .filter(problem -> problem.kind().equals(ProblemList.ADDRESS_DOWN))
+                    .forEach(problems::add);
+        }
+        return problems;
     }
 
     private static <T> T await(CompletableFuture<T> future) throws InterruptedException {

@@ -14,6 +14,8 @@ import java.util.TreeSet;
 
 /** Merges the reports of all nodes. A problem that several nodes have appears once, with all their names. */
 final class ProblemList {
+    static final String ADDRESS_DOWN = "address_down";
+
     private final NodeNames names;
     private final Map<Integer, NodeHealth> reports = new LinkedHashMap<>();
     private final List<Problem> problems = new ArrayList<>();
@@ -56,7 +58,7 @@ final class ProblemList {
         reports.values().forEach(report -> report.served().forEach(unserved::remove));
         unserved.forEach(address -> problems.add(new Problem(
                 haveAllReported ? Severity.CRITICAL : Severity.WARNING,
-                "address_down",
+                ADDRESS_DOWN,
                 address,
                 (haveAllReported ? "No node" : "No reporting node") + " serves the virtual address " + address + ".",
                 "Repair the load balancers or their backends. \"carousel maglev\" shows the details.")));
