@@ -14,6 +14,7 @@ final class WriteProtectedKeys {
             "runtime.totem.",
             "runtime.satellites.",
             "runtime.maglev.",
+            "runtime.sam.",
             "uidgid.config.",
             "system.",
             "nodelist.",

@@ -353,7 +353,7 @@ public final class SamComponent implements Sam, ProblemSource {
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindMap(Icmap newMap) {
         map = newMap;
-        onLoop(() -> ifStarted(started -> started.supervisor().mapChanged()));
+        onLoop(() -> ifStarted(started -> started.mapChanged()));
         CmapTrack track = newMap.trackAll(
                 SECTION, EnumSet.allOf(CmapEvent.Kind.class), this::onLoop, event -> readConfiguration());
         // A reload that changes no key must still retry the applications that could not be started.

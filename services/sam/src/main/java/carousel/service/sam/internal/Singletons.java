@@ -59,6 +59,7 @@ final class Singletons {
     private final FrozenSettings frozenSettings;
     private final SingletonRecords records;
     private final SingletonAddresses addresses;
+    private final OwnerKeys ownerKeys;
     private final LoopTimer vacancyLog;
     private final List<CompletableFuture<PlacementService>> awaitingStart = new ArrayList<>();
     private final Set<Long> grantedTokens = new HashSet<>();
@@ -87,6 +88,7 @@ final class Singletons {
         frozenSettings = new FrozenSettings(supervisor);
         records = new SingletonRecords(tokenFile.directory());
         addresses = new SingletonAddresses(loop, services.balancer(), this::applicationsChanged);
+        ownerKeys = new OwnerKeys(services.map());
         vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
     }
 
@@ -353,7 +355,14 @@ final class Singletons {
         }
     }
 
+    void mapChanged() {
+        ownerKeys.writeAll();
+    }
+
     private void log(String name, SingletonStatus status) {
+        if (isSingleton(name)) {
+            ownerKeys.set(name, status.ownerNodeId());
+        }
         if (!isSingleton(name) || status.equals(logged.put(name, status)) || isLeaving) {
             return;
         }
@@ -417,8 +426,9 @@ final class Singletons {
                 statuses = now;
                 supervisor.placementChanged(now);
                 logged.keySet().retainAll(now.keySet());
+                ownerKeys.retain(now.keySet());
                 now.forEach((name, status) -> {
-                    if (status.ownerNodeId() != 0) {
+                    if (status.ownerNodeId() != 0 || isLeaving) {
                         log(name, status);
                     }
                     if (status.fencingToken() > ownedTokens.getOrDefault(name, records.ownedToken(name))

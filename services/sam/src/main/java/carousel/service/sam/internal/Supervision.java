@@ -84,6 +84,12 @@ final class Supervision {
         return problems;
     }
 
+    /** Writes the keys into a map that has been replaced. */
+    void mapChanged() {
+        supervisor.mapChanged();
+        singletons.mapChanged();
+    }
+
     /** Rejects new connections of applications. */
     void closeSocket() {
         server.close();
