@@ -62,6 +62,11 @@ class NotificationsIT {
             }
             sam {
                 application {
+                    name: clock
+                    command: sleep 3600
+                    singleton: yes
+                }
+                application {
                     name: shop
                     command: sh -c 'echo $DATABASE; exit 1'
                     recovery: quit
@@ -148,6 +153,14 @@ class NotificationsIT {
                 signals.awaitText("NameAcquired");
                 configure("dbus = unix:path=" + socket + "\n");
                 signals.awaitText("member=QuorumStateChange");
+                configure("dbus = unix:path=" + socket + "\ndbus.events = problem, singleton\n");
+                signals.awaitText("member=CarouselEvent");
+                signals.awaitText("Application shop has failed.");
+                awaitLog("runs singleton clock");
+                node.shell("sam stop clock");
+                signals.awaitText("string \"lost\"");
+                node.shell("sam start clock");
+                signals.awaitText("string \"gained\"");
             }
         }
         assertFalse(node.log().contains("did not accept the signal"), node::log);
@@ -201,6 +214,7 @@ class NotificationsIT {
         try {
             configure("""
                     webhook = http://ops:S3CRET-password@127.0.0.1:%d/S3CRET-path
+                    webhook.events = quorum, application
                     webhook.secret = S3CRET-signature
                     snmp.managers = 127.0.0.1:1162
                     snmp.community = S3CRET-community

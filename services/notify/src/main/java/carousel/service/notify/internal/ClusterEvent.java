@@ -1,6 +1,9 @@
 package carousel.service.notify.internal;
 
 import carousel.api.diagnosis.Finding;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemChange;
+import carousel.text.Printable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -170,6 +173,72 @@ sealed interface ClusterEvent {
             fields.put("name", name);
             fields.put("addresses", addresses);
             return fields;
+        }
+    }
+
+    /** This node has become, or has ceased to be, the owner of a singleton. */
+    record Singleton(LocalNode local, String name, boolean isGained) implements ClusterEvent {
+        @Override
+        public EventType type() {
+            return EventType.SINGLETON;
+        }
+
+        @Override
+        public String state() {
+            return isGained ? "gained" : "lost";
+        }
+
+        @Override
+        public String line() {
+            return local + " has " + state() + " the singleton " + name;
+        }
+
+        @Override
+        public Map<String, Object> fields() {
+            Map<String, Object> fields = ClusterEvent.super.fields();
+            fields.put("name", name);
+            return fields;
+        }
+    }
+
+    /** A problem has appeared, has another severity, or has ended. Its text can come from any bundle. */
+    record ProblemUpdate(LocalNode local, ProblemChange change) implements ClusterEvent {
+        private static final int MAX_TEXT_LENGTH = 1000;
+
+        @Override
+        public EventType type() {
+            return EventType.PROBLEM;
+        }
+
+        @Override
+        public String state() {
+            return change.state().label();
+        }
+
+        @Override
+        public String line() {
+            Problem problem = change.problem();
+            return local + " problem " + state() + " (" + problem.severity().label() + "): "
+                    + printable(problem.message());
+        }
+
+        @Override
+        public Map<String, Object> fields() {
+            Problem problem = change.problem();
+            Map<String, Object> fields = ClusterEvent.super.fields();
+            fields.put("severity", problem.severity().label());
+            fields.put("kind", printable(problem.kind()));
+            fields.put("subject", printable(problem.subject()));
+            fields.put(
+                    "nodes",
+                    problem.nodeIds().stream().map(Integer::toUnsignedString).collect(Collectors.joining(",")));
+            fields.put("message", printable(problem.message()));
+            fields.put("advice", printable(problem.advice()));
+            return fields;
+        }
+
+        private static String printable(String text) {
+            return Printable.masked(text, MAX_TEXT_LENGTH);
         }
     }
 

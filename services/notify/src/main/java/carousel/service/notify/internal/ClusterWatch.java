@@ -20,6 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +29,7 @@ final class ClusterWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final String MEMBERS = "runtime.members.";
     private static final String SERVED = "runtime.maglev.served.";
+    private static final String OWNER = "runtime.sam.owner.";
     private static final Pattern MEMBER_STATUS = Pattern.compile("runtime\\.members\\.(\\d+)\\.status");
     private static final Pattern LINK = Pattern.compile("stats\\.knet\\.node(\\d+)\\.link(\\d+)\\.connected");
     private static final Pattern CLIENT =
@@ -45,6 +47,7 @@ final class ClusterWatch implements AutoCloseable {
     private final CmapTrack links;
     private final CmapTrack clients;
     private final CmapTrack floating;
+    private final CmapTrack singletons;
     private final QuorumTrack quorumTrack;
 
     // Guarded by this.
@@ -80,6 +83,8 @@ final class ClusterWatch implements AutoCloseable {
                 CmapMap.STATS, "stats.knet.node", Set.of(Kind.ADD, Kind.DELETE), this::linkAddedOrRemoved);
         clients = cmap.trackAll(CmapMap.STATS, "stats.ipcs.", Set.of(Kind.ADD, Kind.DELETE), this::clientChanged);
         floating = cmap.trackAll(CmapMap.ICMAP, SERVED, Set.of(Kind.ADD, Kind.DELETE), this::floatingChanged);
+        singletons =
+                cmap.trackAll(CmapMap.ICMAP, OWNER, Set.of(Kind.ADD, Kind.MODIFY, Kind.DELETE), this::ownerChanged);
         Futures.logFailureAtDebug(
                 cmap.entries(CmapMap.STATS, "stats.").thenAccept(entries -> entries.forEach(this::addExisting)),
                 LOG,
@@ -123,6 +128,20 @@ final class ClusterWatch implements AutoCloseable {
                 event.key().substring(SERVED.length()),
                 addresses == null ? "" : addresses.toString(),
                 isGained));
+    }
+
+    // ---- singletons
+
+    private void ownerChanged(CmapEvent event) {
+        boolean wasOwner = event.kind() != Kind.ADD && isLocalNode(event.oldValue());
+        boolean isOwner = event.kind() != Kind.DELETE && isLocalNode(event.newValue());
+        if (wasOwner != isOwner) {
+            publish(new ClusterEvent.Singleton(local, event.key().substring(OWNER.length()), isOwner));
+        }
+    }
+
+    private boolean isLocalNode(@Nullable CmapValue nodeId) {
+        return CmapValue.unsigned32(Integer.toUnsignedLong(local.id())).equals(nodeId);
     }
 
     // ---- members
@@ -225,6 +244,7 @@ final class ClusterWatch implements AutoCloseable {
         links.close();
         clients.close();
         floating.close();
+        singletons.close();
         quorumTrack.close();
     }
 }

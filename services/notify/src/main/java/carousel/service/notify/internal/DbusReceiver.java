@@ -1,6 +1,8 @@
 package carousel.service.notify.internal;
 
 import carousel.service.notify.internal.DeliveryException.Kind;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.freedesktop.dbus.connections.impl.DBusConnection;
 import org.freedesktop.dbus.connections.impl.DBusConnectionBuilder;
 import org.freedesktop.dbus.exceptions.DBusException;
@@ -66,6 +68,10 @@ final class DbusReceiver implements NotificationReceiver {
                         number(link.node()),
                         number(link.link()),
                         link.state());
+            } else {
+                Map<String, String> fields = new LinkedHashMap<>();
+                notification.fields().forEach((name, value) -> fields.put(name, value.toString()));
+                signal(bus, "CarouselEvent", "ssa{ss}", event.type().label(), event.state(), fields);
             }
             // Signals are not acknowledged, but the bus answers this call only after it has read the signal.
             bus.getRemoteObject("org.freedesktop.DBus", "/org/freedesktop/DBus", DBus.class)

@@ -9,7 +9,14 @@ enum EventType {
     LINK,
     APPLICATION,
     FAULT,
-    FLOATING;
+    FLOATING,
+    SINGLETON,
+    PROBLEM;
+
+    /** Returns whether {@code corosync-notifyd} has this type, and so defines a line and a signal for it. */
+    boolean isOfNotifyd() {
+        return this == NODE || this == QUORUM || this == LINK || this == APPLICATION;
+    }
 
     /** Returns the name that is used in the settings and in the field {@code event}. */
     String label() {

@@ -2,6 +2,7 @@ package carousel.service.notify.internal;
 
 import carousel.api.cmap.Cmap;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.diagnosis.ProblemListener;
 import carousel.api.node.Node;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
@@ -26,6 +27,7 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -55,6 +57,7 @@ public final class NotifyComponent {
     private record Subscription(String kind, DeliveryQueue outbox) {}
 
     private final NotifySettings settings;
+    private final BundleContext context;
     private final Node node;
     private final Cmap cmap;
     private final Quorum quorum;
@@ -70,6 +73,7 @@ public final class NotifyComponent {
     private final List<Subscription> subscriptions = new ArrayList<>();
     private @Nullable ClusterWatch watch;
     private @Nullable FaultWatch faultWatch;
+    private @Nullable ServiceRegistration<ProblemListener> problemListener;
     private boolean isClosed;
 
     /** Starts the receivers. The component is active only while a node is running. */
@@ -81,6 +85,7 @@ public final class NotifyComponent {
             @Reference Cmap cmap,
             @Reference Quorum quorum) {
         this.settings = NotifySettings.of(properties);
+        this.context = context;
         this.node = node;
         this.cmap = cmap;
         this.quorum = quorum;
@@ -128,6 +133,13 @@ public final class NotifyComponent {
         watch = new ClusterWatch(cmap, quorum, local, names::of, executor, listener);
         if (all.stream().anyMatch(subscription -> settings.selects(subscription.kind(), EventType.FAULT))) {
             faultWatch = new FaultWatch(node, local, listener);
+        }
+        // A failed delivery is only logged. As a problem, it would cause further events for the failing receiver.
+        if (all.stream().anyMatch(subscription -> settings.selects(subscription.kind(), EventType.PROBLEM))) {
+            problemListener = context.registerService(
+                    ProblemListener.class,
+                    change -> listener.accept(new ClusterEvent.ProblemUpdate(local, change), Instant.now()),
+                    null);
         }
     }
 
@@ -182,6 +194,9 @@ public final class NotifyComponent {
         }
         if (faultWatch != null) {
             faultWatch.close();
+        }
+        if (problemListener != null) {
+            problemListener.unregister();
         }
         threads.shutdown();
         subscriptions.forEach(subscription -> subscription.outbox().close());

@@ -49,8 +49,11 @@ record NotifySettings(
 
     private static final List<String> RECEIVERS = List.of("log", "stdout", "snmp", "dbus", "webhook", "command");
 
-    /** The receivers that use the formats of {@code corosync-notifyd}, which have no fault or floating events. */
-    private static final List<String> NOTIFYD_RECEIVERS = List.of("stdout", "snmp", "dbus");
+    /**
+     * The receivers whose consumers expect the formats of {@code corosync-notifyd}. They get another type only if their
+     * own key names it.
+     */
+    private static final List<String> NOTIFYD_RECEIVERS = List.of("stdout", "dbus");
 
     private static final List<String> KEYS = Stream.concat(
                     RECEIVERS.stream().map(receiver -> receiver + "." + NotifyKeys.EVENTS.name()),
@@ -104,15 +107,17 @@ record NotifySettings(
     boolean selects(String receiver, EventType type) {
         // SNMP gets no application events: COROSYNC-MIB defines a trap for them, but corosync-notifyd never sends it.
         return events.getOrDefault(receiver, Set.of()).contains(type)
-                && !(receiver.equals("snmp") && type == EventType.APPLICATION)
-                && !((type == EventType.FAULT || type == EventType.FLOATING) && NOTIFYD_RECEIVERS.contains(receiver));
+                && (!receiver.equals("snmp") || (type.isOfNotifyd() && type != EventType.APPLICATION));
     }
 
     private static Map<String, Set<EventType>> events(ValueReader<?> values, List<String> problems) {
         Set<EventType> common = types(values, NotifyKeys.EVENTS.name(), EnumSet.allOf(EventType.class), problems);
         Map<String, Set<EventType>> events = new HashMap<>();
-        RECEIVERS.forEach(receiver ->
-                events.put(receiver, types(values, receiver + "." + NotifyKeys.EVENTS.name(), common, problems)));
+        for (String receiver : RECEIVERS) {
+            Set<EventType> defaults = EnumSet.copyOf(common);
+            defaults.removeIf(type -> !type.isOfNotifyd() && NOTIFYD_RECEIVERS.contains(receiver));
+            events.put(receiver, types(values, receiver + "." + NotifyKeys.EVENTS.name(), defaults, problems));
+        }
         return events;
     }
 

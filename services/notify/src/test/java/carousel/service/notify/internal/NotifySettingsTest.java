@@ -50,12 +50,21 @@ class NotifySettingsTest {
         assertEquals(List.of(EventType.NODE, EventType.QUORUM), selected(settings, "command"));
         assertEquals(
                 List.of("command.events is ignored because it has \"qorum\", expected node, quorum, link,"
-                        + " application, fault, floating"),
+                        + " application, fault, floating, singleton, problem"),
                 settings.problems());
 
         NotifySettings defaults = NotifySettings.of(Map.of());
         assertEquals(List.of(EventType.values()), selected(defaults, "command"));
         assertEquals(List.of(EventType.NODE, EventType.QUORUM, EventType.LINK), selected(defaults, "snmp"));
+    }
+
+    @Test
+    void receiversOfNotifydGetOtherTypesOnlyIfTheirOwnKeyNamesThem() {
+        NotifySettings settings = NotifySettings.of(
+                Map.of("events", "node problem", "dbus.events", "singleton problem", "snmp.events", "link problem"));
+        assertEquals(List.of(EventType.NODE), selected(settings, "stdout"));
+        assertEquals(List.of(EventType.SINGLETON, EventType.PROBLEM), selected(settings, "dbus"));
+        assertEquals(List.of(EventType.LINK), selected(settings, "snmp"));
     }
 
     @ParameterizedTest
