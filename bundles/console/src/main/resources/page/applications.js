@@ -5,8 +5,8 @@ import { nodeLink } from './nodes.js';
 import { badge, card, faultsFirst, muted, names, table, tag } from './parts.js';
 import { gaps, isLoading, queryMembers } from './queries.js';
 import { searchCard } from './search.js';
-import { modeTags } from './services.js';
-import { mayAct, nameOf } from './state.js';
+import { modeButtons, modeTags, owner } from './services.js';
+import { mayAct } from './state.js';
 
 const TONES = { running: 'good', failed: 'bad', pausing: 'warn', waiting_for_quorum: 'warn' };
 const LABELS = { pausing: 'waiting to restart', waiting_for_quorum: 'waiting for quorum' };
@@ -18,10 +18,10 @@ export function applications(view) {
     .sort((a, b) => a.name.localeCompare(b.name));
   const singletons = instances.filter(instance => instance.singleton);
   const singletonRows = [...new Set(singletons.map(instance => instance.name))]
-    .map(name => singletonRow(singletons.filter(instance => instance.name === name), view.health.maintenance));
+    .map(name => singletonRow(singletons.filter(instance => instance.name === name), view));
   return [
     h('div.optional', {}, singletons.length > 0
-      && card('Singletons', null, table(['Application', 'Runs on', 'Standby nodes', 'Fencing token'], singletonRows))),
+      && card('Singletons', null, table(['Application', 'Runs on', 'Ready to take over', 'Fencing token', mayAct() && 'Maintenance'], singletonRows))),
     searchCard({
       title: 'Supervised applications',
       heads: ['Application', 'Node', 'State', 'Process', 'Restarts', 'Last failure', mayAct() && 'Actions'],
@@ -32,14 +32,16 @@ export function applications(view) {
   ];
 }
 
-function singletonRow(instances, maintenance) {
+function singletonRow(instances, view) {
   const { name, ownerNodeId, fencingToken, waitReason } = instances.find(one => one.ownerNodeId === one.node.id) ?? instances[0];
-  const standby = instances.filter(instance => instance.state === 'standby').map(instance => instance.node.name);
+  const starting = instances.some(instance => instance.node.id === ownerNodeId && instance.state === 'starting');
+  const ready = instances.filter(instance => instance.state === 'standby').map(instance => instance.node.name);
   return [
-    [name, modeTags(maintenance, name)],
-    ownerNodeId ? badge('good', nameOf(ownerNodeId)) : badge('bad', ['no node', h('br'), muted(waitReason)]),
-    standby.length ? names(standby) : badge('warn', 'none reported'),
+    [name, modeTags(view.health.maintenance, name)],
+    ownerNodeId ? owner({ ownerNodeId, starting }) : badge('bad', ['no node', h('br'), muted(waitReason)]),
+    ready.length ? names(ready) : badge('warn', 'none reported'),
     fencingToken || null,
+    modeButtons(view, name, ownerNodeId),
   ];
 }
 

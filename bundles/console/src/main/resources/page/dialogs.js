@@ -6,6 +6,8 @@ import { badge, button } from './parts.js';
 const NOTICE_MILLIS = 6000;
 const dialog = document.querySelector('dialog');
 const notice = document.querySelector('#notice');
+/** The titles of the actions that the node is still working on, by id. */
+const pending = new Map();
 let noticeTimer;
 let isWaiting = false;
 
@@ -25,7 +27,7 @@ export function refused(title, failure) {
 
 function tell(content) {
   clearTimeout(noticeTimer);
-  render(notice, content);
+  render(notice, [...pending.values()].map(title => h('div', {}, `In progress: ${title}…`)), content);
 }
 
 /** Runs one request at a time, so that a second dialog cannot replace the one that the user is reading. */
@@ -60,10 +62,45 @@ export const propose = (kind, node, subject = '', target = '') => waitFor('Previ
 
 const perform = (act, forecast) => waitFor(`${forecast.title}…`, 'The action failed', async () => {
   close();
-  await call('act', { act, forecast });
-  tell(badge('good', `Done: ${forecast.title}`));
-  noticeTimer = setTimeout(tell, NOTICE_MILLIS);
+  try {
+    const body = await (await call('act', { act, forecast })).text();
+    const progress = body ? JSON.parse(body) : { done: true };
+    if (progress.done) reportDone(forecast.title);
+    else awaitInBackground(progress.id, forecast.title);
+  } catch (failure) {
+    if (act.subject || !failure.message.includes('use --force')) throw failure;
+    tell();
+    open('The action failed', h('p', {}, badge('bad', failure.message)),
+      buttons(button('Close', close), button('Force', () => propose(act.kind, act.node, 'force', act.target))));
+  }
 });
+
+function reportDone(title) {
+  tell(badge('good', `Done: ${title}`));
+  noticeTimer = setTimeout(tell, NOTICE_MILLIS);
+}
+
+/** Waits for an action that can take minutes. The user can run other actions meanwhile. */
+async function awaitInBackground(id, title) {
+  pending.set(id, title);
+  tell();
+  try {
+    let progress;
+    do progress = await ask('progress', id);
+    while (!progress.done);
+    pending.delete(id);
+    reportDone(title);
+  } catch (failure) {
+    pending.delete(id);
+    const heading = `${failure.status === 409 ? 'Not completed' : 'Result unknown'}: ${title}`;
+    if (dialog.open || isWaiting) {
+      tell(badge('bad', `${heading}. ${failure.message}`));
+    } else {
+      tell();
+      refused(heading, failure);
+    }
+  }
+}
 
 /** Returns a button that proposes an action. Screen readers also announce what it applies to. */
 export const actionButton = (label, appliesTo, ...action) => button(label, () => propose(...action), { 'aria-label': `${label} ${appliesTo}` });

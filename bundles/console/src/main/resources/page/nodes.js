@@ -1,9 +1,10 @@
 // The page of one node: its process, clients, log and configuration.
 import { actionButton, propose } from './dialogs.js';
 import { h } from './dom.js';
-import { amount, badge, card, choice, duration, muted, time } from './parts.js';
+import { amount, badge, card, choice, duration, muted, tag, time } from './parts.js';
 import { query, servingNode, whenLoaded } from './queries.js';
 import { searchCard } from './search.js';
+import { standbyButton, standbyTag } from './services.js';
 import { change, mayAct, state } from './state.js';
 import { lastDeparture } from './timeline.js';
 
@@ -49,7 +50,7 @@ const mebibytes = bytes => `${Math.round(bytes / 2 ** 20)} MiB`;
 
 function summary(view, node, process) {
   const facts = [
-    ['State', nodeState(view, node)],
+    ['State', [nodeState(view, node), standbyTag(view.health.maintenance, node), node.witness && tag('witness')]],
     ['Node id', node.id >>> 0],
     ['Addresses', node.addresses.join(', ')],
     ['Version', node.report && (node.report.version || '0.2.0')],
@@ -62,7 +63,7 @@ function summary(view, node, process) {
     ] : [],
     ['Log level', node.report && logLevel(node)],
   ];
-  return card(node.name, mayAct() && node.report && actionButton('Stop', node.name, 'STOP_NODE', node.id),
+  return card(node.name, mayAct() && [standbyButton(view, node), node.report && actionButton('Stop', node.name, 'STOP_NODE', node.id)],
     h('dl.facts', {}, facts.filter(([, value]) => value).map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value)))));
 }
 

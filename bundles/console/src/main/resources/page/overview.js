@@ -1,12 +1,12 @@
 // The overview page (ring, quorum, nodes and traffic), and the status banner above every page.
-import { propose } from './dialogs.js';
+import { actionButton, propose } from './dialogs.js';
 import { h } from './dom.js';
 import { linkFaults } from './links.js';
 import { logLevel, nodeLink, nodeState } from './nodes.js';
 import { badge, button, card, count, muted, tag } from './parts.js';
 import { curves, ring, stroke } from './pictures.js';
 import { searchCard } from './search.js';
-import { faultsCard, notesCard, servicesCard, standbyTag } from './services.js';
+import { faultsCard, notesCard, servicesCard, standbyButton, standbyTag } from './services.js';
 import { mayAct, nameOf } from './state.js';
 
 const MAX_PIPS = 40;
@@ -42,7 +42,7 @@ const isQuarantined = (view, node) => view.health.quarantined.includes(node.id);
 
 export const overview = view => [
   h('div.optional', {}, faultsCard(view.health)),
-  h('div.optional', {}, servicesCard(view.health)),
+  h('div.optional', {}, servicesCard(view)),
   h('div.optional', {}, notesCard(view.health)),
   h('div.pair', {},
     card(`Ring ${view.ring}`, h('ul.legend', {}, stroke('link.good', 'link up'), stroke('link.bad', 'link down')), ring(view)),
@@ -50,7 +50,7 @@ export const overview = view => [
   searchCard({
     title: 'Nodes',
     tools: mayAct() && button('Reload corosync.conf', () => propose('RELOAD', view.self)),
-    heads: ['Node', 'Id', 'State', 'Votes', 'Links', 'Log level', mayAct() && 'Action'],
+    heads: ['Node', 'Id', 'State', 'Votes', 'Links', 'Log level', mayAct() && 'Actions'],
     rows: view.nodes.map(node => nodeRow(view, node)),
   }),
   h('div.pair', {},
@@ -80,16 +80,16 @@ function forecasts(view) {
 
 function nodeRow(view, node) {
   const known = [
-    [nodeLink(node), node.id === view.self && tag('this node'), node.member && !node.console && tag('no console')],
+    [nodeLink(node), node.id === view.self && tag('this node'), node.witness && tag('witness'), node.member && !node.console && tag('no console')],
     node.id >>> 0,
     [nodeState(view, node), standbyTag(view.health.maintenance, node)],
     view.votes.members[node.id],
   ];
-  if (!node.report) return [...known, node.member && muted('not reported'), null, null];
+  if (!node.report) return [...known, node.member && muted('not reported'), null, h('div.tools', {}, standbyButton(view, node))];
   const { links } = node.report;
   const up = links.filter(link => link.state === 'up').length;
   return [...known,
     links.length ? badge(up === links.length ? 'good' : 'warn', `${up} of ${links.length} up`) : muted('none'),
     logLevel(node),
-    button('Stop', () => propose('STOP_NODE', node.id), { 'aria-label': `Stop ${node.name}` })];
+    h('div.tools', {}, standbyButton(view, node), actionButton('Stop', node.name, 'STOP_NODE', node.id))];
 }

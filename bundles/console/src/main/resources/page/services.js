@@ -1,7 +1,8 @@
-// The overview's cards of problems and of services, and the tags of the maintenance modes.
+// The overview's cards of problems and of services, and the tags and buttons of the maintenance modes.
+import { actionButton, askForValue, propose } from './dialogs.js';
 import { h } from './dom.js';
-import { badge, card, count, muted, table, tag } from './parts.js';
-import { nameOf } from './state.js';
+import { badge, button, card, count, muted, table, tag } from './parts.js';
+import { mayAct, nameOf } from './state.js';
 
 const entry = tone => ({ message, advice, critical }) =>
   h('p', {}, badge(critical ? 'bad' : tone, [message, advice && [h('br'), muted(advice)]]));
@@ -23,13 +24,49 @@ export function modeTags({ disabled, frozen, preferredNodeIds }, name) {
 
 export const standbyTag = ({ standbyNodeIds }, node) => standbyNodeIds.includes(node.id) && tag('standby');
 
-const owner = (ownerNodeId, tone = 'bad') => ownerNodeId ? badge('good', nameOf(ownerNodeId)) : badge(tone, 'no node');
+export function standbyButton({ health: { maintenance, hasMaintenance } }, node) {
+  if (maintenance.standbyNodeIds.includes(node.id)) return actionButton('End standby', `of ${node.name}`, 'UNSTANDBY', node.id);
+  return hasMaintenance && !node.witness && actionButton('Standby', node.name, 'STANDBY', node.id);
+}
 
-export function servicesCard({ singletons, floating, maintenance }) {
+function moveButton({ nodes, health }, name, ownerNodeId) {
+  const destinations = nodes.filter(node => node.member && !node.witness && node.id !== ownerNodeId
+    && !health.maintenance.standbyNodeIds.includes(node.id));
+  const choose = () => askForValue(`Move ${name}`, 'Node',
+    h('select', {}, destinations.map(node => h('option', { value: node.id }, node.name))),
+    id => propose('MOVE_SINGLETON', Number(id), '', name));
+  return destinations.length > 0 && button('Move', choose, { 'aria-label': `Move ${name}` });
+}
+
+/** Returns the buttons that change a singleton's maintenance modes. */
+export function modeButtons(view, name, ownerNodeId) {
+  const { disabled, frozen, preferredNodeIds } = view.health.maintenance;
+  const [isDisabled, isFrozen] = [disabled.includes(name), frozen.includes(name)];
+  const mode = verb => actionButton(verb, name, `${verb.toUpperCase()}_SINGLETON`, view.self, '', name);
+  return h('div.tools', {},
+    !isDisabled && !isFrozen && [moveButton(view, name, ownerNodeId), mode('Disable')],
+    isDisabled && mode('Enable'),
+    mode(isFrozen ? 'Unfreeze' : 'Freeze'),
+    Object.hasOwn(preferredNodeIds, name) && actionButton('Clear preference', `of ${name}`, 'CLEAR_PREFERENCE', view.self, '', name));
+}
+
+/** Names the owner of a singleton or floating address. */
+export function owner({ ownerNodeId, starting }, tone = 'bad') {
+  if (!ownerNodeId) return badge(tone, 'no node');
+  return starting ? badge('warn', `starting on ${nameOf(ownerNodeId)}`) : badge('good', nameOf(ownerNodeId));
+}
+
+export function servicesCard(view) {
+  const { singletons, floating, maintenance } = view.health;
   const rows = [
-    ...singletons.map(({ name, ownerNodeId }) =>
-      [name, 'Singleton', [owner(ownerNodeId, maintenance.disabled.includes(name) ? 'warn' : 'bad'), modeTags(maintenance, name)]]),
-    ...floating.map(({ name, addresses, ownerNodeId }) => [name, `Floating address ${addresses.join(', ')}`, owner(ownerNodeId)]),
+    ...singletons.map(one => [
+      one.name,
+      'Singleton',
+      [owner(one, maintenance.disabled.includes(one.name) ? 'warn' : 'bad'), modeTags(maintenance, one.name)],
+      modeButtons(view, one.name, one.ownerNodeId),
+    ]),
+    ...floating.map(one => [one.name, `Floating address ${one.addresses.join(', ')}`, owner(one), null]),
   ];
-  return rows.length > 0 && card('Services', null, table(['Service', 'Kind', 'Runs on'], rows));
+  const heads = ['Service', 'Kind', 'Runs on', mayAct() && singletons.length > 0 && 'Actions'];
+  return rows.length > 0 && card('Services', null, table(heads, rows));
 }

@@ -5,7 +5,11 @@ import { gaps } from './queries.js';
 import { searchCard } from './search.js';
 import { change, nameOf, state } from './state.js';
 
-const KINDS = { ALL: 'All', MEMBERSHIP: 'Members', QUORUM: 'Quorum', LINK: 'Links', RELOAD: 'Reloads', BUNDLE: 'Bundles', ACT: 'Actions' };
+const KINDS = {
+  ALL: 'All', MEMBERSHIP: 'Members', QUORUM: 'Quorum', LINK: 'Links', OWNER: 'Owners', PROBLEM: 'Problems',
+  RELOAD: 'Reloads', BUNDLE: 'Bundles', ACT: 'Actions',
+};
+const kindOf = ({ kind, category }) => Object.hasOwn(KINDS, category) ? category : kind;
 const MERGE_MILLIS = 10000;
 /** A report is up to this old when it is shown, so a smaller offset between two clocks cannot be measured. */
 const MIN_CLOCK_OFFSET_MILLIS = 7000;
@@ -19,6 +23,7 @@ function identity({ kind, text, departedNode }) {
 /** Returns what an event is about. Reports of one state are not merged across a report of another state. */
 function subject(event) {
   if (event.kind === 'LINK') return event.text.replace(/ (is|was) .*/, '');
+  if (event.category === 'OWNER') return event.text.replace(/ (is|was|has) .*/, '');
   return event.kind === 'QUORUM' ? event.kind : identity(event);
 }
 
@@ -73,7 +78,7 @@ export function timeline(view) {
       title: 'Recent events',
       tools: choice('Event type', Object.entries(KINDS), kind, eventKind => change({ eventKind })),
       heads: ['Time', 'Event', 'Reported by'],
-      rows: mergeEvents(state.details, event => kind === 'ALL' || event.kind === kind).map(event => [
+      rows: mergeEvents(state.details, event => kind === 'ALL' || kindOf(event) === kind).map(event => [
         h('span.muted.time', {}, timestamp(event.epochMillis)),
         badge(tone(event), event.text),
         muted(names(event.observers.map(nameOf))),

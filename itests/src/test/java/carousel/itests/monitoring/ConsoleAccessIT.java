@@ -147,6 +147,7 @@ class ConsoleAccessIT {
             assertHas("400 ", query(token, "UNKNOWN"));
             assertHas("403 ", call("api/act", token, action));
             assertHas("403 ", call("api/forecast", token, STOP));
+            assertHas("403 ", call("api/progress", token, "\"id\""));
             assertHas("403 ", call("api/incident", token, "{}"));
             assertHas("403 ", call("api/incident", token, ""));
         }

@@ -202,9 +202,9 @@ class ConsoleIT {
             assertTrue(list.matches("(?s).*clock +running +3 .*"), list);
         });
 
-        page.awaitText("Fencing token shop \u2713 node");
-        String owner = page.text().replaceAll(".*Fencing token shop . (node\\d).*", "$1");
-        perform("Stop shop on " + owner, "The singleton moves to a standby node.", "Stop shop");
+        page.awaitText("Maintenance shop \u2713 node");
+        String owner = page.text().replaceAll(".*Maintenance shop . (node\\d).*", "$1");
+        perform("Stop shop on " + owner, "The singleton moves to another node.", "Stop shop");
         Await.until(
                 "another node runs the singleton",
                 NamespaceRing.TIMEOUT,
@@ -277,27 +277,55 @@ class ConsoleIT {
     @Test
     @Soak.Slice4
     @Order(Order.DEFAULT + 1)
-    void overviewAndStatusShowTheMaintenanceModes() throws Exception {
+    void changesAndShowsTheMaintenanceModes() throws Exception {
         page.press("overview");
         ring.node(3).shell("sam start shop");
-        // --force ignores the Corosync daemon.
-        for (String change : List.of("move shop node3", "freeze shop", "standby node4")) {
-            Await.untilAsserted(
-                    change, NamespaceRing.TIMEOUT, () -> ring.node(3).shell("cluster " + change + " --force"));
-        }
+        Await.untilAsserted(
+                "node3 runs the singleton", NamespaceRing.TIMEOUT, () -> ring.node(3).shell("cluster move shop node3 --force"));
+        page.press("Freeze shop");
+        page.awaitText("neither restarted nor moved");
+        page.press("Confirm");
+        page.awaitText("their supervisors do not respond: node1");
+        perform("Force", "do not follow the change", "Freeze shop (forced)");
+        force("STANDBY", 4, "", "It keeps its vote.", "Put node4 in standby");
         page.awaitText("shop Singleton \u2713 node3 frozen prefers node3");
         page.awaitText("node4 4 \u2713 member standby");
         page.awaitText("In standby: node4.");
         page.inspect("maintenance");
         String status = ring.node(2).shell("cluster status");
         assertTrue(status.contains("Maintenance: node4 is in standby; shop is frozen; shop prefers node3."), status);
-        for (String change : List.of("unstandby node4", "unfreeze shop", "move shop --clear", "disable shop")) {
-            ring.node(3).shell("cluster " + change + " --force");
-        }
+        force("UNSTANDBY", 4, "", "do not move back", "End the standby of node4");
+        force("UNFREEZE_SINGLETON", 2, "shop", "restarts and moves", "Unfreeze shop");
+        page.press("Move shop");
+        page.press("Continue");
+        page.awaitText("It stops on node3 and is unavailable until it has started on node2.");
+        page.inspect("move-singleton");
+        page.press("Cancel");
+        force("MOVE_SINGLETON", 2, "shop", "It stops on node3", "Move shop to node2");
+        force("CLEAR_PREFERENCE", 2, "shop", "stays where it is", "Clear the preferred node of shop");
+        force("DISABLE_SINGLETON", 2, "shop", "It stops on node2", "Disable shop");
         page.awaitText("shop Singleton ! no node disabled");
         page.awaitText("Singleton shop is disabled and runs on no node.");
-        ring.node(3).shell("cluster enable shop --force");
+        page.press("timeline");
+        page.awaitText("Warning: Singleton shop is disabled and runs on no node.");
+        page.awaitText("Singleton shop has no owner");
+        page.awaitText("Singleton shop is owned by node2");
+        page.awaitText("Floating address web is served by node");
+        page.inspect("owners-and-problems");
+        page.press("overview");
+        force("ENABLE_SINGLETON", 2, "shop", "may start again", "Enable shop");
         page.awaitText("shop Singleton \u2713 node");
+    }
+
+    /** Runs a forced action without the attempt before it, which would wait 10 s for the Corosync daemon. */
+    private static void force(String kind, int node, String target, String preview, String title)
+            throws InterruptedException {
+        page.run(
+                "return import('./dialogs.js').then(({propose}) => propose(arguments[0], arguments[1], 'force', arguments[2]))",
+                kind, node, target);
+        page.awaitText(preview);
+        page.press("Confirm");
+        page.awaitText("Done: " + title);
     }
 
     @Test

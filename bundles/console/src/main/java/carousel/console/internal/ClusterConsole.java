@@ -3,6 +3,7 @@ package carousel.console.internal;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cpg.Cpg;
+import carousel.api.diagnosis.ProblemListener;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
 import carousel.api.process.ThreadPools;
@@ -10,6 +11,7 @@ import carousel.api.quorum.QuorumListener;
 import carousel.console.internal.action.Action;
 import carousel.console.internal.action.ActionPlanner;
 import carousel.console.internal.action.ActionRunner;
+import carousel.console.internal.action.PendingActions;
 import carousel.console.internal.incident.IncidentArchive;
 import carousel.console.internal.incident.NodeDiagnostics;
 import carousel.console.internal.query.NodeQueries;
@@ -25,11 +27,14 @@ import carousel.console.internal.view.ClusterView;
 import carousel.console.internal.view.ConsoleReport;
 import carousel.console.internal.view.InstalledBundle;
 import carousel.console.internal.view.Sampler;
+import carousel.console.internal.view.ServiceHistory;
 import carousel.console.internal.view.Timeline;
 import carousel.console.internal.view.ViewFeed;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -71,12 +76,15 @@ public final class ClusterConsole {
     private final Sampler sampler;
     private final ViewFeed feed = new ViewFeed();
     private final Semaphore collecting = new Semaphore(1);
-    private final Map<Cmap, CmapTrack> reloads = new ConcurrentHashMap<>();
+    private final Map<Cmap, List<CmapTrack>> tracks = new ConcurrentHashMap<>();
     private final SharedCalls sharedCalls = new SharedCalls(System::nanoTime);
     private final Set<Integer> invalidReporters = ConcurrentHashMap.newKeySet();
     private final ExecutorService handlerThreads =
             ThreadPools.withQueueLimit(HANDLER_THREADS, "carousel-console-requests", MAX_QUEUED_REQUESTS);
+    private final PendingActions pending = new PendingActions(Duration.ofSeconds(5));
     private final NodeServices services;
+    private final ServiceHistory serviceHistory;
+    private final ServiceRegistration<ProblemListener> problemListener;
     private final NodeQueries queries;
     private final ActionRunner actions;
     private final NodeDiagnostics diagnostics;
@@ -99,6 +107,9 @@ public final class ClusterConsole {
         quorumListeners = Stream.<QuorumListener>of(timeline, poller)
                 .map(listener -> context.registerService(QuorumListener.class, listener, null))
                 .toList();
+        serviceHistory =
+                new ServiceHistory(timeline, this::names, services.status().nodeId(), ThreadPools.shared());
+        problemListener = context.registerService(ProblemListener.class, serviceHistory, null);
         context.addBundleListener(timeline);
         poller.start();
     }
@@ -108,17 +119,21 @@ public final class ClusterConsole {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void bindCmap(Cmap cmap) {
-        reloads.put(cmap, timeline.trackReloads(cmap));
+        tracks.put(
+                cmap,
+                Stream.concat(Stream.of(timeline.trackReloads(cmap)), serviceHistory.trackOwners(cmap).stream())
+                        .toList());
     }
 
     void unbindCmap(Cmap cmap) {
-        Optional.ofNullable(reloads.remove(cmap)).ifPresent(CmapTrack::close);
+        Optional.ofNullable(tracks.remove(cmap)).ifPresent(open -> open.forEach(CmapTrack::close));
     }
 
     @Deactivate
     void deactivate() {
         services.context().removeBundleListener(timeline);
         quorumListeners.forEach(ServiceRegistration::unregister);
+        problemListener.unregister();
         poller.close();
         peers.close();
         handlerThreads.shutdown();
@@ -168,8 +183,23 @@ public final class ClusterConsole {
 
     /** Returns the {@link Action.Preview} of an action as JSON. */
     byte[] preview(Action action) {
+        if (action.kind().isMaintenance()) {
+            return JsonBytes.of(actions.preview(action));
+        }
         return JsonBytes.of(JsonBytes.readComplete(
                 call(action.node(), ConsolePeers.Kind.PREVIEW, JsonBytes.of(action)), Action.Preview.class));
+    }
+
+    /** Starts a change of a maintenance mode, and returns its id for {@link #awaitProgress}. */
+    String startMaintenance(Action.Confirmed confirmed, String user) {
+        return pending.add(actions.perform(new Action.Signed(confirmed, user), nameOf(peers.self())));
+    }
+
+    /** Waits a few seconds for an action, and returns its {@link PendingActions.Progress} as JSON. */
+    byte[] awaitProgress(String id) throws InterruptedException {
+        PendingActions.Progress progress = pending.await(id);
+        sharedCalls.clear();
+        return JsonBytes.of(progress);
     }
 
     void perform(Action.Confirmed confirmed, String user) {
@@ -244,7 +274,7 @@ public final class ClusterConsole {
                 case PREVIEW -> JsonBytes.of(actions.preview(JsonBytes.read(body, Action.class)));
                 case DIAGNOSTICS -> diagnostics.chunk(nodeId, JsonBytes.read(body, Integer.class));
                 case PERFORM -> {
-                    actions.perform(JsonBytes.read(body, Action.Signed.class), nameOf(nodeId));
+                    Futures.ignore(actions.perform(JsonBytes.read(body, Action.Signed.class), nameOf(nodeId)));
                     yield EMPTY;
                 }
                 default -> throw new ConsoleException("The message type " + kind + " is not a request.");

@@ -96,7 +96,11 @@ final class ConsoleServlet extends HttpServlet {
                 respond(response, console.preview(body(request, Action.class)));
             }
             case "POST /api/act" ->
-                perform(authenticator.requireOperator(request), body(request, Action.Confirmed.class));
+                perform(authenticator.requireOperator(request), body(request, Action.Confirmed.class), response);
+            case "POST /api/progress" -> {
+                authenticator.requireOperator(request);
+                respond(response, console.awaitProgress(body(request, String.class)));
+            }
             case "POST /api/incident" -> {
                 String user = authenticator.requireOperator(request);
                 LOG.info(Priority.NOTICE, "{} is collecting an incident archive", user);
@@ -111,13 +115,18 @@ final class ConsoleServlet extends HttpServlet {
         }
     }
 
-    private void perform(String user, Action.Confirmed confirmed) {
+    private void perform(String user, Action.Confirmed confirmed, HttpServletResponse response)
+            throws IOException, InterruptedException {
         LOG.info(
                 Priority.NOTICE,
                 "{} requested an action: {}",
                 user,
                 confirmed.action().describe(console.names()));
-        console.perform(confirmed, user);
+        if (confirmed.action().kind().isMaintenance()) {
+            respond(response, console.awaitProgress(console.startMaintenance(confirmed, user)));
+        } else {
+            console.perform(confirmed, user);
+        }
     }
 
     private void download(HttpServletResponse response) throws IOException {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * An action that an operator requests on a node.
  *
- * @param subject a log level, link number, bundle id, weight or parent's node id; empty if the kind needs none
+ * @param subject a log level, link number, bundle id, weight, parent's node id or {@code force}; empty if the kind needs none
  * @param target an application's name, a satellite's node id or {@code POOL/BACKEND}; empty if the kind needs none
  */
 public record Action(Kind kind, int node, String subject, String target) {
@@ -55,7 +55,20 @@ public record Action(Kind kind, int node, String subject, String target) {
         ENABLE_BACKEND,
         DRAIN_BACKEND,
         DISABLE_BACKEND,
-        SET_WEIGHT
+        SET_WEIGHT,
+        STANDBY,
+        UNSTANDBY,
+        MOVE_SINGLETON,
+        CLEAR_PREFERENCE,
+        DISABLE_SINGLETON,
+        ENABLE_SINGLETON,
+        FREEZE_SINGLETON,
+        UNFREEZE_SINGLETON;
+
+        /** Returns whether the kind changes a maintenance mode. The node that serves the page runs such an action. */
+        public boolean isMaintenance() {
+            return compareTo(STANDBY) >= 0 && compareTo(UNFREEZE_SINGLETON) <= 0;
+        }
     }
 
     /** The impact preview that the operator must confirm. {@code quorum} is the main risk, to quorum or a service. */

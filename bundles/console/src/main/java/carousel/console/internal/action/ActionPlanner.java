@@ -13,8 +13,14 @@ import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.knet.LinkStatus;
+import carousel.api.maglev.LoadBalancer;
+import carousel.api.maintenance.Maintenance;
+import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
+import carousel.api.sam.ApplicationStatus;
+import carousel.api.sam.Sam;
+import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.RingState;
 import carousel.console.internal.support.Blocking;
@@ -23,9 +29,13 @@ import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.InstalledBundle;
 import carousel.console.internal.view.QuorumStatus;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -42,10 +52,12 @@ public final class ActionPlanner {
 
     /**
      * The preview of an action, and the task that performs it. The task throws a {@link ConsoleException} on failure.
+     *
+     * @param completion completes when the action has taken effect, which can be minutes after the task has returned
      */
-    public record Plan(Action.Preview preview, Runnable task) {
+    public record Plan(Action.Preview preview, Runnable task, CompletableFuture<Void> completion) {
         Plan(String title, String effect, QuorumStatus.Outcome quorum, Runnable task) {
-            this(new Action.Preview(title, effect, quorum), task);
+            this(new Action.Preview(title, effect, quorum), task, CompletableFuture.completedFuture(null));
         }
     }
 
@@ -83,7 +95,39 @@ public final class ActionPlanner {
             case DRAIN_BACKEND -> new BackendPlanner(services, action.target()).drain();
             case DISABLE_BACKEND -> new BackendPlanner(services, action.target()).disable();
             case SET_WEIGHT -> new BackendPlanner(services, action.target()).setWeight(action.subject());
+            case STANDBY -> planner.maintenance(action).standby();
+            case UNSTANDBY -> planner.maintenance(action).unstandby();
+            case MOVE_SINGLETON -> planner.maintenance(action).move();
+            case CLEAR_PREFERENCE -> planner.maintenance(action).clearPreference();
+            case DISABLE_SINGLETON -> planner.maintenance(action).disable();
+            case ENABLE_SINGLETON -> planner.maintenance(action).enable();
+            case FREEZE_SINGLETON -> planner.maintenance(action).freeze();
+            case UNFREEZE_SINGLETON -> planner.maintenance(action).unfreeze();
         };
+    }
+
+    private MaintenancePlanner maintenance(Action action) {
+        Map<String, Integer> singletons = new HashMap<>();
+        for (ApplicationStatus application : services.query(Sam.class, Sam::applications)) {
+            SingletonStatus singleton = application.singleton();
+            if (singleton != null) {
+                singletons.put(application.name(), singleton.ownerNodeId());
+            }
+        }
+        Map<String, Integer> floating = new HashMap<>();
+        if (services.has(LoadBalancer.class)) {
+            services.query(LoadBalancer.class, LoadBalancer::status)
+                    .floating()
+                    .forEach(set -> floating.put(set.name(), set.ownerNodeId()));
+        }
+        Set<Integer> witnesses = Set.of(); // WITNESS
+        Set<Integer> servers = new HashSet<>(status.ring().members());
+        servers.removeAll(witnesses);
+        MaintenanceState modes = services.use(Maintenance.class, Maintenance::state);
+        return new MaintenancePlanner(
+                action,
+                new MaintenancePlanner.Cluster(NodeNames.of(status), servers, witnesses, modes, singletons, floating),
+                request -> services.use(Maintenance.class, maintenance -> maintenance.change(request)));
     }
 
     private Plan reload() {

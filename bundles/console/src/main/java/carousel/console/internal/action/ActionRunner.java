@@ -4,6 +4,7 @@ import carousel.api.log.Priority;
 import carousel.api.node.NodeNames;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.view.Timeline;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,8 +30,8 @@ public final class ActionRunner {
         return planner.apply(action).preview();
     }
 
-    /** Performs a confirmed action that a user requested in the web console of {@code servingNode}. */
-    public void perform(Action.Signed signed, String servingNode) {
+    /** Performs a confirmed action that a user requested in the web console of {@code servingNode}. The returned future completes when a change of a maintenance mode has taken effect. Other actions can run meanwhile. */
+    public CompletableFuture<Void> perform(Action.Signed signed, String servingNode) {
         if (!running.tryAcquire()) {
             throw new ConsoleException("Another action is running on this node. Try again when it has finished.");
         }
@@ -43,6 +44,15 @@ public final class ActionRunner {
             }
             record(false, plan.preview().title() + by); // record first: the action may stop the node
             plan.task().run();
+            return plan.completion().whenComplete((nothing, failure) -> {
+                if (failure != null) {
+                    record(
+                            true,
+                            plan.preview().title() + by + ", did not succeed: " + ConsoleException.messageOf(failure));
+                } else if (signed.confirmed().action().kind().isMaintenance()) {
+                    record(false, "Done: " + plan.preview().title());
+                }
+            });
         } catch (ConsoleException e) {
             record(true, "Could not " + signed.confirmed().action().describe(names.get()) + by + ": " + e.getMessage());
             throw e;

@@ -39,7 +39,7 @@ final class ApplicationPlanner {
                 interruption(
                         application.singleton() == null
                                 ? "The running process is terminated."
-                                : "The singleton moves to a standby node. If there is none, it runs nowhere."),
+                                : "The singleton moves to another node. If none is ready, it runs nowhere."),
                 Sam::stop);
     }
 

@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
  * @param faultCount the number of all faults
  * @param checked false until the services have reported for the first time
  * @param quarantined the ids of the quarantined nodes
+ * @param hasMaintenance whether the cluster has a service that the standby of a node affects
  */
 record HealthSummary(
         List<Fault> faults,
@@ -30,7 +31,8 @@ record HealthSummary(
         List<Integer> quarantined,
         List<Singleton> singletons,
         List<BalancerStatus.Floating> floating,
-        MaintenanceState maintenance) {
+        MaintenanceState maintenance,
+        boolean hasMaintenance) {
     private static final int MAX_FAULTS = 20;
 
     record Fault(String message, String advice, boolean critical) {}
@@ -72,7 +74,10 @@ record HealthSummary(
                         .toList(),
                 singletons,
                 report.balancer().floating(),
-                report.maintenance());
+                report.maintenance(),
+                !singletons.isEmpty()
+                        || !report.balancer().floating().isEmpty()
+                        || !report.balancer().backends().isEmpty());
     }
 
     private static List<Fault> first(List<Problem> problems, UnaryOperator<String> masking) {

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
@@ -34,18 +35,37 @@ public final class Timeline implements QuorumListener, BundleListener {
     }
 
     /**
+     * Refines the kind {@code ACT}. Consoles up to release 0.4.0 reject all events of a node if one has an unknown kind,
+     * but ignore an unknown field.
+     */
+    public enum Category {
+        NONE,
+        OWNER,
+        PROBLEM
+    }
+
+    /**
      * An event.
      *
      * @param departedNode the node whose exit from the ring the event explains, or 0. Then {@code trouble} is false if
      *     the exit was intended
      */
-    public record Event(long epochMillis, Kind kind, boolean trouble, String text, int departedNode) {
+    public record Event(
+            long epochMillis, Kind kind, boolean trouble, String text, int departedNode, Category category) {
+        public Event {
+            category = Objects.requireNonNullElse(category, Category.NONE); // missing, or of a later release
+        }
+
+        public Event(long epochMillis, Kind kind, boolean trouble, String text, int departedNode) {
+            this(epochMillis, kind, trouble, text, departedNode, Category.NONE);
+        }
+
         public Event(long epochMillis, Kind kind, boolean trouble, String text) {
             this(epochMillis, kind, trouble, text, 0);
         }
 
         public Event withText(String other) {
-            return new Event(epochMillis, kind, trouble, other, departedNode);
+            return new Event(epochMillis, kind, trouble, other, departedNode, category);
         }
     }
 
@@ -63,9 +83,17 @@ public final class Timeline implements QuorumListener, BundleListener {
         add(new Event(clock.millis(), kind, trouble, text));
     }
 
+    void add(Category category, boolean trouble, String text) {
+        add(new Event(clock.millis(), Kind.ACT, trouble, text, 0, category));
+    }
+
     synchronized void add(Event event) {
         if (events.size() == MAX_EVENTS) {
-            events.removeFirst();
+            // One outage can cause hundreds of problems, which must not displace the event that explains it.
+            List<Event> ofServices = events.stream()
+                    .filter(old -> old.category() != Category.NONE)
+                    .toList();
+            events.remove(ofServices.size() > MAX_EVENTS / 2 ? ofServices.get(0) : events.getFirst());
         }
         events.add(
                 event.withText(event.text().substring(0, Math.min(event.text().length(), MAX_TEXT_CHARACTERS))));

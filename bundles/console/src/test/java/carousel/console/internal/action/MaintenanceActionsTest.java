@@ -1,0 +1,99 @@
+package carousel.console.internal.action;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.maintenance.MaintenanceState;
+import carousel.api.node.NodeNames;
+import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.view.Timeline;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class MaintenanceActionsTest {
+    private static final NodeNames NAMES = new NodeNames(Map.of(1, "one", 2, "two", 3, "three"));
+    private static final Action MOVE = new Action(Action.Kind.MOVE_SINGLETON, 2, "", "db");
+
+    private final Timeline timeline = new Timeline(InstantSource.system());
+    private final PendingActions pending = new PendingActions(Duration.ZERO);
+    private final List<MaintenanceRequest> requests = new ArrayList<>();
+    private final CompletableFuture<Void> change = new CompletableFuture<>();
+    private final ActionRunner runner = new ActionRunner(this::plan, () -> NAMES, timeline);
+    private Set<Integer> inStandby = Set.of();
+    private int owner = 1;
+
+    private ActionPlanner.Plan plan(Action action) {
+        MaintenanceState modes = new MaintenanceState(inStandby, Set.of(), Set.of(), Map.of());
+        MaintenancePlanner planner = new MaintenancePlanner(
+                action,
+                new MaintenancePlanner.Cluster(
+                        NAMES, Set.of(1, 2), Set.of(3), modes, Map.of("db", owner), Map.of("web", owner)),
+                request -> {
+                    requests.add(request);
+                    return change;
+                });
+        return action.kind() == Action.Kind.STANDBY ? planner.standby() : planner.move();
+    }
+
+    private String start(Action action, Action.Preview preview) {
+        return pending.add(runner.perform(new Action.Signed(new Action.Confirmed(action, preview), "admin"), "one"));
+    }
+
+    private static Action standby(int nodeId) {
+        return new Action(Action.Kind.STANDBY, nodeId, "");
+    }
+
+    private String lastEvent() {
+        return timeline.events().get(timeline.events().size() - 1).text();
+    }
+
+    @Test
+    void previewOfAStandbyNamesTheServicesAndDoesNotCountOnAWitness() {
+        assertEquals(
+                "Unavailable until another node takes over: singleton db, floating address web.",
+                runner.preview(standby(1)).quorum().message());
+        assertFalse(runner.preview(standby(2)).quorum().danger());
+        inStandby = Set.of(2);
+        assertTrue(runner.preview(standby(1)).quorum().message().startsWith("No other node can take over"));
+        assertThrows(ConsoleException.class, () -> runner.preview(standby(3)));
+        assertThrows(ConsoleException.class, () -> runner.preview(standby(0)));
+    }
+
+    @Test
+    void slowChangeBlocksNoOtherActionAndRecordsItsResult() throws InterruptedException {
+        String id = start(MOVE, runner.preview(MOVE));
+        assertEquals(List.of(new MaintenanceRequest(MaintenanceRequest.Action.MOVE, "db", 2, false)), requests);
+        assertFalse(pending.await(id).done());
+        start(MOVE, runner.preview(MOVE));
+        change.complete(null);
+        assertTrue(pending.await(id).done());
+        assertEquals("Done: Move db to two", lastEvent());
+    }
+
+    @Test
+    void lateFailureReachesThePageAndTheTimeline() {
+        String id = start(MOVE, runner.preview(MOVE));
+        change.completeExceptionally(new IllegalStateException("It is not healthy."));
+        assertEquals(
+                "It is not healthy.",
+                assertThrows(ConsoleException.class, () -> pending.await(id)).getMessage());
+        assertEquals("Move db to two, by admin through one, did not succeed: It is not healthy.", lastEvent());
+    }
+
+    @Test
+    void changeIsRejectedIfTheOwnerHasChangedSinceThePreview() {
+        Action.Preview preview = runner.preview(MOVE);
+        owner = 2;
+        assertThrows(ConsoleException.class, () -> start(MOVE, preview));
+        assertEquals(List.of(), requests);
+    }
+}
