@@ -9,7 +9,7 @@ import { modeButtons, modeTags, owner } from './services.js';
 import { mayAct } from './state.js';
 
 const TONES = { running: 'good', failed: 'bad', pausing: 'warn', waiting_for_quorum: 'warn' };
-const LABELS = { pausing: 'waiting to restart', waiting_for_quorum: 'waiting for quorum' };
+const LABELS = { standby: 'idle', pausing: 'waiting to restart', waiting_for_quorum: 'waiting for quorum' };
 
 export function applications(view) {
   const results = queryMembers(view, 'APPLICATIONS');
@@ -34,11 +34,13 @@ export function applications(view) {
 
 function singletonRow(instances, view) {
   const { name, ownerNodeId, fencingToken, waitReason } = instances.find(one => one.ownerNodeId === one.node.id) ?? instances[0];
-  const starting = instances.some(instance => instance.node.id === ownerNodeId && instance.state === 'starting');
+  // The serving node may be a witness, which has no singletons.
+  const phase = view.health.singletons.find(one => one.name === name && one.ownerNodeId === ownerNodeId)?.phase
+    ?? instances.find(instance => instance.node.id === ownerNodeId)?.state;
   const ready = instances.filter(instance => instance.state === 'standby').map(instance => instance.node.name);
   return [
     [name, modeTags(view.health.maintenance, name)],
-    ownerNodeId ? owner({ ownerNodeId, starting }) : badge('bad', ['no node', h('br'), muted(waitReason)]),
+    ownerNodeId ? owner({ ownerNodeId, phase }) : badge('bad', ['no node', h('br'), muted(waitReason)]),
     ready.length ? names(ready) : badge('warn', 'none reported'),
     fencingToken || null,
     modeButtons(view, name, ownerNodeId),

@@ -51,9 +51,9 @@ export function modeButtons(view, name, ownerNodeId) {
 }
 
 /** Names the owner of a singleton or floating address. */
-export function owner({ ownerNodeId, starting }, tone = 'bad') {
+export function owner({ ownerNodeId, phase = 'running' }, tone = 'bad') {
   if (!ownerNodeId) return badge(tone, 'no node');
-  return starting ? badge('warn', `starting on ${nameOf(ownerNodeId)}`) : badge('good', nameOf(ownerNodeId));
+  return phase === 'running' ? badge('good', nameOf(ownerNodeId)) : badge('warn', `${phase} on ${nameOf(ownerNodeId)}`);
 }
 
 export function servicesCard(view) {

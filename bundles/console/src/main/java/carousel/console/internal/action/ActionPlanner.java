@@ -120,7 +120,7 @@ public final class ActionPlanner {
                     .floating()
                     .forEach(set -> floating.put(set.name(), set.ownerNodeId()));
         }
-        Set<Integer> witnesses = Set.of(); // WITNESS
+        Set<Integer> witnesses = configuration.witnessIds();
         Set<Integer> servers = new HashSet<>(status.ring().members());
         servers.removeAll(witnesses);
         MaintenanceState modes = services.use(Maintenance.class, Maintenance::state);

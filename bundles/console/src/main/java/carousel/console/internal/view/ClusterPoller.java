@@ -167,6 +167,7 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
                 status,
                 QuorumStatus.of(services, configuration.quorum()),
                 configuration.nodes(),
+                configuration.witnessIds(),
                 peers.nodes(),
                 reports,
                 health.summarise(diagnosis, masking.get())));

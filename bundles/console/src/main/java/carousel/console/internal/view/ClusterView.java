@@ -42,13 +42,15 @@ public record ClusterView(
             boolean member,
             QuorumStatus.@Nullable Outcome ifGone,
             boolean console,
-            @Nullable ConsoleReport report) {}
+            @Nullable ConsoleReport report,
+            boolean witness) {}
 
     static ClusterView of(
             long epochMillis,
             NodeStatus status,
             QuorumStatus votes,
             List<NodeConfiguration> nodelist,
+            Set<Integer> witnesses,
             Set<Integer> consoles,
             Map<Integer, ConsoleReport> reports,
             HealthSummary health) {
@@ -68,8 +70,9 @@ public record ClusterView(
                                     true,
                                     votes.without(id, NodeNames.of(status)),
                                     consoles.contains(id),
-                                    reports.get(id))
-                            : new ListedNode(id, name, own, false, null, false, null));
+                                    reports.get(id),
+                                    witnesses.contains(id))
+                            : new ListedNode(id, name, own, false, null, false, null, witnesses.contains(id)));
         });
         boolean settled = status.synchronised() && status.ring().state() == RingState.OPERATIONAL;
         return new ClusterView(

@@ -40,7 +40,7 @@ record HealthSummary(
     /** Node {@code from} sends its packets for node {@code to} through node {@code via}. */
     record Relay(int from, int to, int via) {}
 
-    record Singleton(String name, int ownerNodeId) {}
+    record Singleton(String name, int ownerNodeId, String phase) {}
 
     /** @param masking removes the secrets from a message, which can quote an application's output */
     static HealthSummary of(HealthReport report, boolean isChecked, UnaryOperator<String> masking) {
@@ -51,7 +51,10 @@ record HealthSummary(
         for (ApplicationStatus application : report.applications()) {
             SingletonStatus singleton = application.singleton();
             if (singleton != null) {
-                singletons.add(new Singleton(application.name(), singleton.ownerNodeId()));
+                singletons.add(new Singleton(
+                        application.name(),
+                        singleton.ownerNodeId(),
+                        singleton.phase().label()));
             }
         }
         return new HealthSummary(
