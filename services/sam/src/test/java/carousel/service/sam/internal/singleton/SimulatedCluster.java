@@ -412,7 +412,9 @@ final class SimulatedCluster {
         /** Hands the singletons over, as at a clean stop. */
         void handOver() {
             placement().leave(false);
-            for (int waitedMillis = 0; waitedMillis < 6000 && !placement().isHandedOver(); waitedMillis += 10) {
+            for (int waitedMillis = 0;
+                    waitedMillis < STOP_TIMEOUT_MILLIS + 1000 && !placement().isHandedOver();
+                    waitedMillis += 10) {
                 advance(10);
             }
             setJoined(false);
