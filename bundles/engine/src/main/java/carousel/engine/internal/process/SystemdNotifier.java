@@ -2,10 +2,9 @@ package carousel.engine.internal.process;
 
 import carousel.api.os.LocalDatagrams;
 import carousel.api.os.LocalDatagrams.LocalDatagramSocket;
-import carousel.text.log.LogLimiter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +23,10 @@ public final class SystemdNotifier {
     /** The time in which a stopping node must report again or exit. It equals the unit's {@code TimeoutStopSec}. */
     private static final long EXTENSION_MICROS = 60_000_000;
 
-    private final LogLimiter failureLog = LogLimiter.every(Duration.ofSeconds(10));
+    /** About ten seconds of extensions. Fewer failures are normal, because systemd reads nothing while it reloads. */
+    private static final int REPORTED_FAILURES = 400;
+
+    private final AtomicInteger failedExtensions = new AtomicInteger();
     private volatile boolean isStopping;
     private final @Nullable String address;
     private final Supplier<@Nullable LocalDatagrams> datagrams;
@@ -52,29 +54,36 @@ public final class SystemdNotifier {
     /** Reports that the node waits for its applications, and extends the timeout of the stop. Call it repeatedly. */
     public void draining() {
         isStopping = true;
-        send("STOPPING=1\nEXTEND_TIMEOUT_USEC=" + EXTENSION_MICROS);
+        String failure = trySend("STOPPING=1\nEXTEND_TIMEOUT_USEC=" + EXTENSION_MICROS);
+        if (failure == null) {
+            failedExtensions.set(0);
+        } else if (failedExtensions.incrementAndGet() == REPORTED_FAILURES) {
+            LOG.warn("Cannot extend the stop timeout of the service manager at {}: {}", address, failure);
+        }
     }
 
     /** Sends a state without blocking. Logs a failure, because the service manager may be waiting for the state. */
     private void send(String state) {
-        if (address == null || address.isEmpty()) {
-            return;
-        }
-        LocalDatagrams service = datagrams.get();
-        if (service == null) {
-            logFailure(state, "the bundle carousel.native is not active");
-            return;
-        }
-        try (LocalDatagramSocket socket = service.connect(address)) {
-            socket.send(state.getBytes(StandardCharsets.US_ASCII));
-        } catch (IOException e) {
-            logFailure(state, String.valueOf(e.getMessage()));
+        String failure = trySend(state);
+        if (failure != null) {
+            LOG.warn("Cannot notify the service manager at {} of {}: {}", address, state, failure);
         }
     }
 
-    private synchronized void logFailure(String state, String reason) {
-        if (!isStopping || failureLog.tryAcquire(System.nanoTime())) {
-            LOG.warn("Cannot notify the service manager at {} of {}: {}", address, state.replace('\n', ' '), reason);
+    /** Returns why the state could not be sent, or null. */
+    private @Nullable String trySend(String state) {
+        if (address == null || address.isEmpty()) {
+            return null;
+        }
+        LocalDatagrams service = datagrams.get();
+        if (service == null) {
+            return "the bundle carousel.native is not active";
+        }
+        try (LocalDatagramSocket socket = service.connect(address)) {
+            socket.send(state.getBytes(StandardCharsets.US_ASCII));
+            return null;
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
         }
     }
 }
