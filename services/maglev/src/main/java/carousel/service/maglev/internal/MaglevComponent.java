@@ -57,6 +57,7 @@ public final class MaglevComponent {
     private final TunPlane tun = new TunPlane(System::nanoTime);
     private final NatPlane nat = new NatPlane(installer::usesSnat, System::nanoTime);
     private final ServiceRegistration<ClusterService> registration;
+    private final ServiceRegistration<Runnable> startHook;
     private final ServiceRegistration<DataPlane> plane;
     private final ServiceRegistration<DataPlane> natPlane;
 
@@ -67,6 +68,10 @@ public final class MaglevComponent {
         plane = bundle.registerService(
                 DataPlane.class, tun, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_RANKING, TUN_RANKING)));
         natPlane = bundle.registerService(DataPlane.class, nat, null);
+        startHook = bundle.registerService(
+                Runnable.class,
+                service::prepareApplicationStart,
+                FrameworkUtil.asDictionary(Map.of("carousel.sam.before-start", true)));
         registration = bundle.registerService(ClusterService.class, service, null);
     }
 
@@ -78,6 +83,7 @@ public final class MaglevComponent {
     @Deactivate
     void deactivate() throws InterruptedException {
         registration.unregister();
+        startHook.unregister();
         installer.stop();
         thread.shutdown();
         if (!thread.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

@@ -110,6 +110,10 @@ public final class SamComponent implements Sam, ProblemSource {
             cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable Votequorum votes;
 
+    /** They run before each start. The load balancer's hook lets the application bind to a floating address. */
+    @Reference(target = "(carousel.sam.before-start=true)", policy = ReferencePolicy.DYNAMIC)
+    private volatile List<Runnable> startHooks = List.of();
+
     private final NodeLease lease = new NodeLease(System::nanoTime);
 
     /** The tracker that is open on each bound service. */
@@ -199,7 +203,8 @@ public final class SamComponent implements Sam, ProblemSource {
                 () -> cpg,
                 () -> HandoverStore.highestToken(framework.getBundleContext()),
                 () -> SingletonAddresses.query(bundleContext),
-                () -> votes);
+                () -> votes,
+                () -> startHooks.forEach(Runnable::run));
     }
 
     private QuorumState currentQuorum() {

@@ -42,6 +42,7 @@ final class Supervision {
                         () -> services.quorum().get().quorate(),
                         services.lease()::current,
                         userSockets,
+                        services.beforeStart(),
                         () -> singletons().applicationsChanged()),
                 host::javaCommand);
         singletons = new Singletons(loop, supervisor, services, new TokenFile(host.directory()));

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param lease the current lease
  * @param highestToken the highest fencing token that this or a previous supervisor of this process has seen
  * @param balancer queries the load balancer
+ * @param beforeStart lets other bundles prepare the host for an application; it does not wait for a disk
  */
 record SupervisorServices(
         Supplier<@Nullable Icmap> map,
@@ -26,4 +27,5 @@ record SupervisorServices(
         Supplier<@Nullable Cpg> cpg,
         Supplier<AtomicLong> highestToken,
         Supplier<CompletableFuture<BalancerStatus>> balancer,
-        Supplier<@Nullable Votequorum> votes) {}
+        Supplier<@Nullable Votequorum> votes,
+        Runnable beforeStart) {}

@@ -67,7 +67,7 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
 
     SupervisorContext context() {
         return new SupervisorContext(
-                loop, this, this, () -> map, () -> isQuorate, () -> Lease.NOT_REQUIRED, this, () -> {});
+                loop, this, this, () -> map, () -> isQuorate, () -> Lease.NOT_REQUIRED, this, () -> {}, () -> {});
     }
 
     private FakeProcess start(Consumer<String> reader) {

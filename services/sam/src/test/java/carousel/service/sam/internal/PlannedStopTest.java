@@ -37,7 +37,8 @@ class PlannedStopTest {
                 () -> null,
                 AtomicLong::new,
                 CompletableFuture::new,
-                () -> null);
+                () -> null,
+                () -> {});
         Singletons singletons = new Singletons(machine.loop, supervisor, services, new TokenFile(directory));
         stop = new PlannedStop(machine.loop, supervisor, singletons, () -> null);
         machine.exitsOnWarning = false;

@@ -77,6 +77,7 @@ class RealProcessesTest {
                             () -> isQuorate,
                             () -> Lease.NOT_REQUIRED,
                             new UserSockets(host, loop, () -> fixture.supervisor),
+                            () -> {},
                             () -> {}),
                     host::javaCommand);
             server = new ChildServer(host.directory(), loop, supervisor);

@@ -65,7 +65,8 @@ final class RealSupervision {
                 () -> cpg,
                 () -> highestToken,
                 () -> CompletableFuture.completedFuture(balancer),
-                () -> null);
+                () -> null,
+                () -> {});
         Supervision opened = new Supervision(directory.resolve("sam"), directory.resolve("run"), on, services);
         on.execute(() -> {
             opened.supervisor().resume(handovers);

@@ -1,8 +1,10 @@
 package carousel.service.maglev.internal.config;
 
+import carousel.api.config.AddressText;
 import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SectionValidator;
+import carousel.service.maglev.internal.health.Check;
 import carousel.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,48 @@ public final class MaglevValidator implements SectionValidator {
             }
         });
         return mistakes;
+    }
+
+    /** Returns the checks that wait for a floating address, while the address waits for them. */
+    @Override
+    public List<String> errors(ClusterConfiguration configuration) {
+        return errors(configuration.keys());
+    }
+
+    static List<String> errors(Map<String, String> keys) {
+        List<String> errors = new ArrayList<>();
+        Map<String, ApplicationCheck> applications = ApplicationCheck.of(keys);
+        for (FloatingSettings floating : floating(keys)) {
+            ApplicationCheck health = applications.get(floating.application());
+            for (FloatingSettings.Address address : floating.addresses()) {
+                if (address.isBalanced()) {
+                    continue; // A backend on this host has the address even without an owner.
+                }
+                String cycle = " connects to the floating address " + AddressText.of(address.address())
+                        + ", which a node gets only after that check has passed. Check 127.0.0.1 or the node's own"
+                        + " address, or make the service a singleton, whose health check may use its floating address";
+                floating.checks().stream()
+                        .filter(check -> check.isRequired() && !check.isReversed())
+                        .map(FloatingSettings.TrackedCheck::probe)
+                        .filter(probe -> probe.check().type() != Check.Type.COMMAND
+                                && probe.address().equals(address.address()))
+                        .forEach(probe -> errors.add("maglev: with maglev.floating." + floating.name()
+                                + ".check_addr, the check " + probe.check().name() + cycle));
+                if (health != null && !health.isSingleton() && health.urlHosts().contains(address.address())) {
+                    errors.add("maglev: the health check of the application " + floating.application() + cycle);
+                }
+            }
+        }
+        return errors;
+    }
+
+    /** Returns the floating addresses in the keys of corosync.conf, or none if the section is invalid. */
+    public static List<FloatingSettings> floating(Map<String, String> keys) {
+        try {
+            return ConfigurationParser.parse(MapKeys.replicated(keys)).floating();
+        } catch (InvalidConfigurationException e) {
+            return List.of();
+        }
     }
 
     /** Describes the name in a setting that nothing in the file has, or returns null. The parser accepts these. */

@@ -15,6 +15,7 @@ import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.floating.AddressKeeper;
+import carousel.service.maglev.internal.floating.BindPermission;
 import carousel.service.maglev.internal.floating.Elector;
 import carousel.service.maglev.internal.floating.FloatingStatus;
 import carousel.service.maglev.internal.floating.OwnerRequirements;
@@ -55,6 +56,7 @@ public final class MaglevService extends AbstractClusterService implements Local
     private final SecureRandom random = new SecureRandom();
     private final OwnerRequirements requirements = new OwnerRequirements();
     private final AddressKeeper keeper;
+    private final BindPermission bindPermission;
     private volatile @Nullable QuorumTrack quorumTrack;
     private volatile @Nullable Icmap map;
     private volatile @Nullable Cpg cpg;
@@ -86,6 +88,13 @@ public final class MaglevService extends AbstractClusterService implements Local
                 ability -> withElector(elector -> elector.abilityChanged(ability)),
                 installer::requestReconcile);
         installer.addStep(keeper);
+        bindPermission = new BindPermission(disk);
+        installer.addStep(bindPermission);
+    }
+
+    /** Lets an application that starts next bind to the floating addresses. It may be called on any thread. */
+    public void prepareApplicationStart() {
+        bindPermission.prepareStart();
     }
 
     /** Runs an action on the event loop, if a balancer is running. */
@@ -232,6 +241,8 @@ public final class MaglevService extends AbstractClusterService implements Local
         fileKeys = Map.copyOf(configuration.keys());
         installer.announcer().setHook(fileKey(MapKeys.HOOK));
         keeper.configure(configuration);
+        requirements.configure(fileKeys);
+        bindPermission.configure(fileKeys);
     }
 
     private String fileKey(String key) {
@@ -334,6 +345,7 @@ public final class MaglevService extends AbstractClusterService implements Local
         usePrograms(node.control().configuration());
         nodelist = node.control().configuration().nodes();
         Path stateDirectory = node.control().stateDirectory();
+        bindPermission.attach(node.nodeId(), stateDirectory);
         disk.execute(() -> readHashKey(node, stateDirectory));
     }
 

@@ -4,6 +4,7 @@ import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
+import carousel.service.maglev.internal.config.ApplicationCheck;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.config.FloatingSettings.TrackedCheck;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
@@ -55,6 +56,8 @@ public final class OwnerRequirements {
     /** The singletons that were running and are now stopping. They keep their addresses to finish their requests. */
     private volatile Set<String> draining = Set.of();
 
+    private volatile Map<String, ApplicationCheck> applicationChecks = Map.of();
+
     /** It stays while the service is absent, as during an update of its bundle. */
     private volatile MaintenanceState modes = MaintenanceState.NONE;
 
@@ -65,6 +68,11 @@ public final class OwnerRequirements {
     /** Sets the listener for changes of the applications and the maintenance modes. It must not block. */
     void onChange(Runnable listener) {
         changed = listener;
+    }
+
+    /** Takes the applications' health checks from the keys of corosync.conf. */
+    public void configure(Map<String, String> keys) {
+        applicationChecks = ApplicationCheck.of(keys);
     }
 
     public synchronized void bind(Maintenance service) {
@@ -161,7 +169,7 @@ public final class OwnerRequirements {
 
     Verdict of(FloatingSettings floating, int nodeId, Map<String, HealthFinding> findings) {
         String name = floating.application();
-        Status status = name.isEmpty() ? Status.READY : application(name);
+        Status status = name.isEmpty() ? Status.READY : application(floating);
         // The address stays with a singleton that keeps running on a node in standby.
         if (modes.isStandby(nodeId) && !(status.level() == Level.READY && isSingleton(name))) {
             return Verdict.abstaining(Abstention.MAINTENANCE);
@@ -211,7 +219,8 @@ public final class OwnerRequirements {
                 && known.stream().anyMatch(status -> status.name().equals(name) && status.singleton() != null);
     }
 
-    private Status application(String name) {
+    private Status application(FloatingSettings floating) {
+        String name = floating.application();
         List<ApplicationStatus> known = applications;
         if (known == null) {
             return sam == null
@@ -235,6 +244,10 @@ public final class OwnerRequirements {
                 || modes.disabled().contains(name);
         if (isLeaving && state.get() != ApplicationStatus.State.RUNNING && isSingleton(name)) {
             return SINGLETON_STANDBY;
+        }
+        ApplicationCheck check = applicationChecks.get(name);
+        if (state.get() == ApplicationStatus.State.STARTING && check != null && check.needsAddressToStart(floating)) {
+            return Status.READY; // Otherwise the address and the health check would wait for each other.
         }
         return switch (state.get()) {
             case RUNNING -> Status.READY;

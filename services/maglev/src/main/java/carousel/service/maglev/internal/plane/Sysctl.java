@@ -7,11 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** A numeric kernel setting, by its path below {@code /proc/sys/net}. */
-record Sysctl(String path) {
+/** A numeric kernel setting, by its path below {@code root}. Only tests use another root than {@link #ROOT}. */
+record Sysctl(Path root, String path) {
+    static final Path ROOT = Path.of("/proc/sys/net");
     static final Sysctl FORWARDING_V6 = new Sysctl("ipv6/conf/all/forwarding");
 
     private static final int MAX_BYTES = 32;
+
+    Sysctl(String path) {
+        this(ROOT, path);
+    }
 
     /** Returns an IPv4 setting of an interface, or of {@code all}. */
     static Sysctl v4(String link, String name) {
@@ -19,7 +24,7 @@ record Sysctl(String path) {
     }
 
     private Path file() {
-        return Path.of("/proc/sys/net", path);
+        return root.resolve(path);
     }
 
     /** Returns the value, or -1 if the setting does not exist, for example because its interface has just gone. */

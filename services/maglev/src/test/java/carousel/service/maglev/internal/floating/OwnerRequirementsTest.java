@@ -81,6 +81,27 @@ class OwnerRequirementsTest {
         assertEquals(Abstention.SINGLETON, withSingleton(State.STOPPING, 1));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "http://192.0.2.1:8080/ready, READY",
+        "http://[2001:DB8:0::1]:80/, READY",
+        "command pg_isready -h 192.0.2.1, READY",
+        "http://192.0.2.10/, PENDING",
+        "http://127.0.0.1/, PENDING"
+    })
+    void startingSingletonGetsItsAddressOnlyIfItsHealthCheckNamesIt(String health, Level level) {
+        requirements.configure(Map.of(
+                "sam.application.0.name",
+                "db",
+                "sam.application.0.singleton",
+                "Yes",
+                "sam.application.0.health",
+                health));
+        withSingleton(State.STARTING, 1);
+        FloatingSettings floating = TestElectors.parse("a", "addr: 192.0.2.1 2001:db8::1", "application: db");
+        assertEquals(level, requirements.of(floating, 1, Map.of()).status().level());
+    }
+
     @Test
     void singletonLosesItsAddressWithItsSupervisor() {
         Sam sam = (Sam) Proxy.newProxyInstance(

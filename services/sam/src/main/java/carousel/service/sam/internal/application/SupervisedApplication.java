@@ -417,6 +417,7 @@ public final class SupervisedApplication implements Instance.Owner {
                 return;
             }
             context.endpoints().open(settings);
+            context.beforeStart().run();
             Process process = spare.startInstance(lastNumber + 1, guard.pid(), permit);
             if (permit != null) {
                 permit.onExpiry(() -> guard.killAll(process));

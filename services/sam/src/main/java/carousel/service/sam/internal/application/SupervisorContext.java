@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param isQuorate supplies whether the node is quorate at the time of the call
  * @param lease supplies the node's current lease
  * @param endpoints the sockets of applications that run as another user
+ * @param beforeStart lets other bundles prepare the host before each start of an instance
  * @param stateChanged called whenever the state of an application has changed
  */
 public record SupervisorContext(
@@ -28,6 +29,7 @@ public record SupervisorContext(
         BooleanSupplier isQuorate,
         Supplier<Lease> lease,
         ChildEndpoints endpoints,
+        Runnable beforeStart,
         Runnable stateChanged) {
     /** Passes a task from another thread to the event loop. Drops it if the event loop has stopped. */
     public void onLoop(Runnable task) {
