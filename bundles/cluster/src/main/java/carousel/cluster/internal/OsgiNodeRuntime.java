@@ -9,10 +9,14 @@ import carousel.api.config.ConfigurationReader;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.ClusterSecret;
+import carousel.api.maintenance.Maintenance;
+import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.Votequorum;
+import carousel.api.sam.ApplicationStatus;
+import carousel.api.sam.Sam;
 import carousel.cluster.internal.protocol.NodeRuntime;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
@@ -20,6 +24,7 @@ import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.Revision;
+import carousel.text.log.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -27,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
@@ -138,6 +144,26 @@ record OsgiNodeRuntime(NodeServices services, NodeStore store) implements NodeRu
             throw new ClusterException(result.problems().stream()
                     .map(ConfigurationProblem::toString)
                     .collect(Collectors.joining("\n")));
+        }
+    }
+
+    @Override
+    public void evacuate(int nodeId) throws ClusterException {
+        Optional<Sam> sam = services.find(Sam.class, null);
+        if (sam.isEmpty()
+                || NodeServices.await(sam.get().applications()).stream()
+                        .map(ApplicationStatus::singleton)
+                        .noneMatch(singleton -> singleton != null && singleton.ownerNodeId() == nodeId)) {
+            return;
+        }
+        MaintenanceRequest standby = new MaintenanceRequest(MaintenanceRequest.Action.STANDBY, "", nodeId, true);
+        try {
+            services.get(Maintenance.class).change(standby).get(); // The singletons' own timeouts limit the wait.
+        } catch (ExecutionException e) {
+            throw new ClusterException(String.valueOf(Futures.cause(e).getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException("The operation was interrupted. The node is in standby, and was not removed.");
         }
     }
 

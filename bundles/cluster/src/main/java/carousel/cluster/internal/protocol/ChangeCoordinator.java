@@ -165,6 +165,7 @@ public final class ChangeCoordinator {
                 && effects.stream().anyMatch(ChangeEffect::isDisruptive)) {
             return new ChangeResult(ChangeResult.State.UNCONFIRMED, base, next, effects);
         }
+        evacuate(preflight, output);
         Revision decided = agreement.decide(status, next, !Preflight.hasMajority(status));
         if (!decided.equals(next)) {
             finish(status, decided);
@@ -173,6 +174,21 @@ public final class ChangeCoordinator {
         }
         rollOut(preflight, decided, output);
         return new ChangeResult(ChangeResult.State.APPLIED, base, next, effects);
+    }
+
+    /** A removed node loses its lease immediately, which would leave its singletons only two seconds to stop. */
+    private void evacuate(Preflight change, Consumer<String> output) throws ClusterException {
+        for (int id : change.removed()) {
+            try {
+                host.evacuate(id);
+            } catch (ClusterException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                output.accept("Warning: the singletons of "
+                        + change.status().revision().name(id) + " did not move as planned: " + e.reason());
+            }
+        }
     }
 
     private Revision successor(Revision base, Revision edited) throws ClusterException {

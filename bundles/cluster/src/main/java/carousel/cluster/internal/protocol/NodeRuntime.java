@@ -33,6 +33,9 @@ public interface NodeRuntime {
     /** Reloads all members of the ring, after any key change in progress. Clients see this as an ordinary reload. */
     void reloadRing() throws ClusterException;
 
+    /** Moves the singletons off a node that is about to be removed, and waits for that. Does nothing if it runs none. */
+    void evacuate(int nodeId) throws ClusterException;
+
     /** Begins a clean shutdown. */
     void stop();
 }

@@ -46,6 +46,16 @@ class ChangeCoordinatorTest {
     }
 
     @Test
+    void movesSingletonsOffANodeBeforeItsRemovalButNotInADryRun() throws ClusterException {
+        StringBuilder calls = new StringBuilder();
+        first.host.duringEvacuation = id -> calls.append(id + " stopped: " + cluster.node(id).host.isStopped);
+        first.change(remove("n3"), new ChangeOptions(true, false, false));
+        first.change(remove("n3"));
+        assertEquals("3 stopped: false", calls.toString());
+        assertTrue(cluster.node(3).host.isStopped);
+    }
+
+    @Test
     void dryRunShowsQuorumAndChangesNothing() throws ClusterException {
         first.change(remove("n3"), new ChangeOptions(true, false, false));
         assertTrue(

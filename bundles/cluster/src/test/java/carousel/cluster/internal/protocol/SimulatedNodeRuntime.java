@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,8 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
     volatile String unloadableSetting = "";
 
     volatile Findings findings = Findings.NONE;
+
+    volatile IntConsumer duringEvacuation = nodeId -> {};
 
     public volatile boolean isStopped;
     private volatile long version;
@@ -71,6 +74,11 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
 
     @Override
     public void reloadRing() {}
+
+    @Override
+    public void evacuate(int nodeId) {
+        duringEvacuation.accept(nodeId);
+    }
 
     @Override
     public void stop() {
