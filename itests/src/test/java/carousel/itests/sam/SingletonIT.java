@@ -39,6 +39,16 @@ class SingletonIT {
             [ -e "broken$NODE" ] || exec sleep 600
             """;
 
+    /** Its stop takes longer than the launcher's timeout for the bundles. */
+    private static final String SLOW_BINDING_PROGRAM = """
+            trap '[ -e hurry ] || sleep 10; echo $NODE >> stops; exit 0' TERM
+            exec 9>> starts
+            flock -n 9 && result=alone || result=overlap
+            python3 -c 'import socket; socket.socket().bind(("%s", 8080))' || result=unbound
+            echo "$NODE $CAROUSEL_SAM_FENCING_TOKEN $(id -un)-$result" >&9
+            while :; do sleep 0.2; done
+            """.formatted(ADDRESS);
+
     private static final String SECTIONS = """
             sam {
                 application {
@@ -178,6 +188,23 @@ class SingletonIT {
         String output = ring.node(last).shell("carousel:cluster standby " + third);
         assertTrue(output.contains("(id " + last + ")."), output);
         assertEquals(last, awaitNewOwner(third));
+    }
+
+    @Test
+    void bindsToItsAddressAndGetsItsFullStopTimeoutWhenTheNodeStops() throws Exception {
+        startNodes(0, 3, "");
+        Path stops = Files.createFile(directory.resolve("stops"));
+        Files.setPosixFilePermissions(stops, PosixFilePermissions.fromString("rw-rw-rw-"));
+        Files.writeString(directory.resolve("program"), SLOW_BINDING_PROGRAM);
+        for (int id = 1; id <= 3; id++) {
+            configure(id, SECTIONS.replace("stop_timeout: 2500", "stop_timeout: 60000"));
+        }
+        ring.node(1).shell("carousel:reload");
+        int first = awaitNewOwner(0);
+        assertEquals(0, ring.node(first).stop());
+        assertEquals(List.of(Integer.toString(first)), Files.readAllLines(stops));
+        awaitNewOwner(first);
+        Files.writeString(directory.resolve("hurry"), "");
     }
 
     @Test
