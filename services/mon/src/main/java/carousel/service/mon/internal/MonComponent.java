@@ -1,6 +1,7 @@
 package carousel.service.mon.internal;
 
 import carousel.api.cmap.Icmap;
+import carousel.api.os.HostWatchdog;
 import carousel.api.os.Watchdogs;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
@@ -11,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.Bundle;
@@ -50,7 +50,7 @@ public final class MonComponent {
     private final ExecutorService worker = ThreadPools.single("carousel-watchdog");
     private final MonService monitoring = new MonService(new MachineReadings(Path.of("/proc")));
     private final WatchdogService watchdog;
-    private List<ServiceRegistration<ClusterService>> registrations = List.of();
+    private List<ServiceRegistration<?>> registrations = List.of();
 
     /** {@code exitStatus} supplies the launcher's exit status. It is null if another application hosts the node. */
     @Activate
@@ -87,14 +87,15 @@ public final class MonComponent {
     }
 
     /**
-     * Registers both services. This waits for activation, because the watchdog needs the optional {@code Watchdogs}
+     * Registers the services. This waits for activation, because the watchdog needs the optional {@code Watchdogs}
      * reference to open its device, and that is bound after the constructor has run.
      */
     @Activate
     void activate(BundleContext bundle) {
-        registrations = Stream.of(monitoring, watchdog)
-                .map(service -> bundle.registerService(ClusterService.class, service, null))
-                .toList();
+        registrations = List.of(
+                bundle.registerService(ClusterService.class, monitoring, null),
+                bundle.registerService(ClusterService.class, watchdog, null),
+                bundle.registerService(HostWatchdog.class, watchdog, null));
     }
 
     @Deactivate

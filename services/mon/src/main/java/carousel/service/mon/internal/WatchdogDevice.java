@@ -4,6 +4,7 @@ import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.os.FileErrors;
+import carousel.api.os.HostWatchdog;
 import carousel.api.os.Watchdogs;
 import carousel.api.os.Watchdogs.Watchdog;
 import java.io.IOException;
@@ -17,13 +18,16 @@ import org.slf4j.LoggerFactory;
 /**
  * The watchdog device of a running node. The event loop sends the keepalives, so that they stop when it hangs. The
  * worker opens and closes the device, because that involves the {@link ArmedMarker}. Call all methods on the event
- * loop, except {@link #disarm}.
+ * loop, except {@link #disarm} and {@link #holds}.
  */
 final class WatchdogDevice {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
 
     /** Some hardware resets the machine only when its timer expires for the second time. */
     private static final int TIMEOUTS_UNTIL_RESET = 2;
+
+    /** While a resource is held, nearly the whole timeout must be left for its release when the keepalives stop. */
+    private static final long HELD_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final String path;
     private final int configuredSeconds;
@@ -33,9 +37,11 @@ final class WatchdogDevice {
     private final EventLoop loop;
     private final LoopTimer delayedOpen;
     private final LoopTimer keepalive;
+    private final WatchdogHolds holds;
     private boolean isStopped;
+    private boolean wasOverdue;
 
-    /** The open device, or null. Only the worker thread writes this field. */
+    /** The open device, or null. */
     private volatile @Nullable Watchdog opened;
 
     WatchdogDevice(
@@ -53,6 +59,11 @@ final class WatchdogDevice {
         this.loop = loop;
         this.delayedOpen = loop.newTimer(this::openAfterDelay);
         this.keepalive = loop.newTimer(this::sendKeepalive);
+        this.holds = new WatchdogHolds(() -> process.expiry().get() != null, () -> onLoop(this::sendKeepalive));
+    }
+
+    HostWatchdog holds() {
+        return holds;
     }
 
     /**
@@ -81,12 +92,25 @@ final class WatchdogDevice {
     /** Cancels all timers. An open device stays open and armed. */
     void stop() {
         isStopped = true;
+        holds.keepalivesEnded();
         delayedOpen.cancel();
         keepalive.cancel();
     }
 
-    /** Closes the device so that it does not reset the machine. Call on the worker thread, after {@link #stop}. */
+    /**
+     * Closes the device so that it does not reset the machine. While a resource is held, that happens only at its
+     * release. Call on the worker thread, after {@link #stop}.
+     */
     void disarm() {
+        if (!holds.whenReleased(this::close)) {
+            LOG.error(
+                    Priority.ALERT,
+                    "A singleton has not released its mounts. The watchdog stays armed, and resets this machine unless"
+                            + " that happens in time.");
+        }
+    }
+
+    private void close() {
         Watchdog device = opened;
         opened = null;
         if (device == null) {
@@ -124,6 +148,10 @@ final class WatchdogDevice {
         }
         opened = device;
         int seconds = timeoutSeconds(device);
+        long expiryMillis = TimeUnit.SECONDS.toMillis(seconds)
+                * WatchdogDrivers.timeoutsUntilReset(Path.of("/sys/class/watchdog"), Path.of(path));
+        // Linux sends one more keepalive when a process exits with the device open, which can be just before the expiry.
+        holds.armed(2 * expiryMillis);
         LOG.debug("The Watchdog timeout is {} seconds", seconds);
         LOG.info("Watchdog {} is now being tickled by corosync.", path);
         onLoop(this::sendKeepalive);
@@ -142,16 +170,23 @@ final class WatchdogDevice {
         if (device == null) {
             return;
         }
+        boolean isOverdue = holds.isOverdue();
+        if (isOverdue && !wasOverdue) {
+            LOG.warn("A singleton has lost its lease. The watchdog resets this machine unless it unmounts in time.");
+        } else if (wasOverdue && !isOverdue) {
+            LOG.info("The singleton has released its mounts, so the watchdog gets keepalives again.");
+        }
+        wasOverdue = isOverdue;
         if (process.expiry().get() != null) {
             LOG.error(Priority.ALERT, "NOT tickling the watchdog!");
-        } else {
+        } else if (!isOverdue) {
             try {
                 device.keepAlive();
             } catch (IOException e) {
                 LOG.error("Cannot send a keepalive to the watchdog: {}", e.getMessage());
             }
         }
-        keepalive.start(TimeUnit.SECONDS.toNanos(timeoutSeconds(device)) / 2);
+        keepalive.start(holds.isHeld() ? HELD_INTERVAL_NANOS : TimeUnit.SECONDS.toNanos(timeoutSeconds(device)) / 2);
     }
 
     private void onLoop(Runnable task) {

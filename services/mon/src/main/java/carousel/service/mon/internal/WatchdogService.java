@@ -5,14 +5,17 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
+import carousel.api.os.HostWatchdog;
 import carousel.api.os.Watchdogs;
 import carousel.api.service.NodeFailureListener;
 import carousel.api.service.ServiceContext;
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Corosync's watchdog service (id 7). Sends keepalives to a watchdog device while the event loop runs and no resource
  * has failed, and performs the {@code recovery} action of a failed resource (services reference 8).
  */
-final class WatchdogService extends MachineService implements NodeFailureListener {
+final class WatchdogService extends MachineService implements NodeFailureListener, HostWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
     private static final int SERVICE_ID = 7;
     private static final String PREFIX = "resources.";
@@ -35,12 +38,12 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     private final WatchdogProcess process;
     private volatile @Nullable Watchdogs watchdogs;
 
-    // The following fields are confined to the loop.
+    // Only the loop writes the following fields.
     private final SortedMap<String, WatchedResource> resources = new TreeMap<>();
     private @Nullable CmapTrack track;
 
     /** The watchdog device, or null if there is none. It stays open when the cmap service is replaced. */
-    private @Nullable WatchdogDevice device;
+    private volatile @Nullable WatchdogDevice device;
 
     private boolean hasJoined;
     private boolean hasFailed;
@@ -137,8 +140,9 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     }
 
     private void recover(String recovery) {
-        if (device != null && stopsKeepalives(recovery)) {
-            process.expiry().compareAndSet(null, device::disarm);
+        WatchdogDevice started = device;
+        if (started != null && stopsKeepalives(recovery)) {
+            process.expiry().compareAndSet(null, started::disarm);
         } else if (recovery.equals("reboot") || recovery.equals("shutdown")) {
             rebootOrPowerOff(recovery);
         }
@@ -173,6 +177,18 @@ final class WatchdogService extends MachineService implements NodeFailureListene
         if (activeTrack != null) {
             activeTrack.close();
         }
+    }
+
+    @Override
+    public long resetMillis() {
+        WatchdogDevice started = device;
+        return started == null ? 0 : started.holds().resetMillis();
+    }
+
+    @Override
+    public Optional<Hold> hold(BooleanSupplier isOverdue) {
+        WatchdogDevice started = device;
+        return started == null ? Optional.empty() : started.holds().hold(isOverdue);
     }
 
     @Override

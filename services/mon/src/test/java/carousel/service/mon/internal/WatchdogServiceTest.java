@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
+import carousel.api.os.HostWatchdog;
 import carousel.api.os.Watchdogs;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +152,76 @@ class WatchdogServiceTest {
         map.set(PROCESS + "poll_period", CmapValue.unsigned64(1000));
         map.set(PROCESS + "state", CmapValue.of(state));
         map.set(PROCESS + "last_updated", CmapValue.unsigned64(node.loop.nanoTime()));
+    }
+
+    private HostWatchdog.Hold hold(AtomicBoolean isOverdue) {
+        start("/dev/fake");
+        node.loop.run();
+        return service.hold(isOverdue::get).orElseThrow();
+    }
+
+    @Test
+    void sendsNoKeepaliveWhileAHoldIsOverdue() {
+        AtomicBoolean isOverdue = new AtomicBoolean();
+        HostWatchdog.Hold hold = hold(isOverdue);
+        assertTrue(sendsKeepalives());
+        isOverdue.set(true);
+        assertFalse(sendsKeepalives());
+        assertFalse(hold.isResetPending());
+        done.clear();
+        hold.release();
+        node.loop.run();
+        assertEquals(List.of("tickle"), done);
+    }
+
+    @Test
+    void cleanStopDisarmsOnlyWhenTheLastHoldIsReleased() {
+        HostWatchdog.Hold first = hold(new AtomicBoolean());
+        HostWatchdog.Hold second = service.hold(() -> false).orElseThrow();
+        shutDown();
+        assertTrue(first.isResetPending());
+        first.release();
+        assertFalse(sendsKeepalives());
+        assertFalse(done.contains("close"));
+        second.release();
+        assertTrue(done.contains("close"));
+    }
+
+    @Test
+    void releaseDoesNotDisarmAfterACrash() {
+        HostWatchdog.Hold hold = hold(new AtomicBoolean());
+        crash();
+        hold.release();
+        assertFalse(done.contains("close"));
+    }
+
+    @Test
+    void grantsNoHoldUnlessTheDeviceIsArmedAndHealthy() {
+        start("/dev/missing");
+        assertTrue(service.hold(() -> false).isEmpty());
+        newProcess();
+        start("/dev/fake");
+        assertTrue(service.resetMillis() > 0);
+        failResource();
+        assertEquals(0, service.resetMillis());
+        assertTrue(service.hold(() -> false).isEmpty());
+    }
+
+    @Test
+    void resetTimeAllowsForTheKeepaliveAtTheExitOfTheProcess() {
+        deviceSeconds = 5;
+        long expiryMillis = 5000L * WatchdogDrivers.timeoutsUntilReset(directory, Path.of("/dev/fake"));
+        assertEquals(2 * expiryMillis, hold(new AtomicBoolean()).resetMillis());
+    }
+
+    @Test
+    void allowsTwoTimeoutsForIntelsTimer() throws IOException {
+        Path device = Files.createFile(directory.resolve("watchdog"));
+        assertEquals(1, WatchdogDrivers.timeoutsUntilReset(directory, device));
+        Path alias =
+                Files.createDirectories(directory.resolve("watchdog0/device")).resolve("modalias");
+        Files.writeString(alias, "platform:iTCO_wdt\n");
+        assertEquals(2, WatchdogDrivers.timeoutsUntilReset(directory, device));
     }
 
     @Test
